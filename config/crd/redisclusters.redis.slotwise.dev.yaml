@@ -206,7 +206,9 @@ spec:
                     minimum: 0
                     minLength: 0
                     maxLength: 32
-                    pattern: ^([0-9]*[1-9][0-9]*(\.[0-9]*)?|[0-9]*\.[0-9]*[1-9][0-9]*)([kMGTPE]|[KMGTPE]i|[eE][0-9]{1,2})?$
+                    x-kubernetes-validations:
+                    - rule: type(self) == int || self.matches(r'^([0-9]*[1-9][0-9]*(\.[0-9]*)?|[0-9]*\.[0-9]*[1-9][0-9]*)([kMGTPE]|[KMGTPE]i|[eE][0-9]{1,2})?$')
+                      message: "must be a size above zero in Kubernetes' units, such as 500Mi: write 2Gi, not 2GB"
                   maxSize:
                     description: With this field, all volumes grow by half whenever one of them is 80 % full, up to this size. The storage class has to allow that.
                     x-kubernetes-int-or-string: true
@@ -217,7 +219,9 @@ spec:
                     minimum: 0
                     minLength: 0
                     maxLength: 32
-                    pattern: ^([0-9]*[1-9][0-9]*(\.[0-9]*)?|[0-9]*\.[0-9]*[1-9][0-9]*)([kMGTPE]|[KMGTPE]i|[eE][0-9]{1,2})?$
+                    x-kubernetes-validations:
+                    - rule: type(self) == int || self.matches(r'^([0-9]*[1-9][0-9]*(\.[0-9]*)?|[0-9]*\.[0-9]*[1-9][0-9]*)([kMGTPE]|[KMGTPE]i|[eE][0-9]{1,2})?$')
+                      message: "must be a size above zero in Kubernetes' units, such as 500Mi: write 2Gi, not 2GB"
                   storageClassName:
                     description: The storage class, or the default one of the Kubernetes cluster. An empty text asks for none, hence for volumes that were made by hand. A change gives each server a new volume, replicas first.
                     type: string
@@ -1675,7 +1679,9 @@ spec:
                     type: string
                     minLength: 2
                     maxLength: 16
-                    pattern: ^([0-9]{1,3}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$
+                    x-kubernetes-validations:
+                    - rule: self.matches(r'^([0-9]{1,3}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$')
+                      message: 'must be whole hours, minutes and seconds, such as 90s or 1h30m: write 24h, not 1d'
                     default: 1h
               users:
                 description: Further ACL users. They are set on running servers, and corrected when somebody changes them there. A user that is taken out of the list is deleted, and its connections end.
@@ -1689,9 +1695,14 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 63
-                      pattern: ^[a-zA-Z0-9]([a-zA-Z0-9._-]*[a-zA-Z0-9])?$
+                      x-kubernetes-validations:
+                      - rule: self.matches(r'^[a-zA-Z0-9]([a-zA-Z0-9._-]*[a-zA-Z0-9])?$')
+                        message: must consist of letters and digits, with dots, underscores or hyphens only between them
+                    generatePassword:
+                      description: Whether the operator generates a password for the user, into the Secret NAME-auth-USER with the keys username and password. Delete that Secret to get a new password.
+                      type: boolean
                     passwordSecrets:
-                      description: Where the user's passwords are, at least one. Each of them is valid. Where the content of a Secret changes, the old password is accepted for auth.gracePeriod.
+                      description: The Secrets with the user's passwords, all of which are valid. At least one is needed without generatePassword. When a Secret changes, the old password is accepted for auth.gracePeriod.
                       type: array
                       items:
                         description: Names one value in a Secret of the same namespace.
@@ -1720,10 +1731,12 @@ spec:
                       type: string
                       minLength: 0
                       maxLength: 4096
-                      pattern: ^[^\x00-\x1f]*[\r\n]*$
+                      x-kubernetes-validations:
+                      - rule: self.matches(r'^[^\x00-\x1f]*[\r\n]*$')
+                        message: 'must be one line: in YAML, write >- and not |'
                       default: ""
                     binding:
-                      description: "Whether the user gets a Secret like NAME-binding, with its name and its first password: NAME-binding-USER. For a user's name with capitals, dots or underscores, the Secret's name has small letters and hyphens, and a hash."
+                      description: Whether the user gets a Secret like NAME-binding, named NAME-binding-USER. It has the generated password, or else the first of passwordSecrets. If a user's name has capitals, dots or underscores, USER in the names of its Secrets has lower-case letters and hyphens instead, and ends with a hash.
                       type: boolean
                   required:
                   - name
@@ -1897,7 +1910,9 @@ spec:
                     type: string
                     minLength: 1
                     maxLength: 253
-                    pattern: ^([a-z0-9]|\{pod\})(([-a-z0-9]|\{pod\})*([a-z0-9]|\{pod\}))?(\.([a-z0-9]|\{pod\})(([-a-z0-9]|\{pod\})*([a-z0-9]|\{pod\}))?)*$
+                    x-kubernetes-validations:
+                    - rule: self.matches(r'^([a-z0-9]|\{pod\})(([-a-z0-9]|\{pod\})*([a-z0-9]|\{pod\}))?(\.([a-z0-9]|\{pod\})(([-a-z0-9]|\{pod\})*([a-z0-9]|\{pod\}))?)*$')
+                      message: must be a DNS name in lower case, without a port, such as {pod}.redis.example.com
                   announceHostname:
                     description: Has no effect, and is allowed only with type Internal. Use hostname.
                     type: string
@@ -3268,8 +3283,8 @@ spec:
             - rule: "!has(self.users) || self.users.all(user, user.name != 'default' && !user.name.startsWith('slotwise-'))"
               message: "users must not name default, whose password is that of spec.auth, nor a user that begins with slotwise-, as the operator's own do: choose another name"
               fieldPath: .users
-            - rule: '!has(self.users) || self.users.all(user, has(user.passwordSecrets) && size(user.passwordSecrets) > 0)'
-              message: 'users need at least one entry in passwordSecrets each, as nobody could log in otherwise: name a Secret and its key'
+            - rule: '!has(self.users) || self.users.all(user, (has(user.generatePassword) && user.generatePassword) || (has(user.passwordSecrets) && size(user.passwordSecrets) > 0))'
+              message: 'users need a password each: set generatePassword to true, or name a Secret in passwordSecrets'
               fieldPath: .users
             - rule: "!has(self.users) || self.users.all(user, !has(user.rules) || !user.rules.matches('(?i)(^| )([><#!]|(on|off|nopass|reset|resetpass)( |$))'))"
               message: "users[].rules say what a user may do, not how it logs in: leave out passwords, on, off, nopass, reset and resetpass, and name the password's Secret in passwordSecrets"

@@ -163,6 +163,7 @@ public static class Rules
         ResizePods.Plan,
 
         // Independent of all other rules: passwords are changed even while a shard is down.
+        GeneratePasswords.Plan,
         ManageUsers.Plan,
         FirstPassword.Plan,
         ReplacePasswords.Plan,

@@ -229,7 +229,13 @@ sealed class SchemaBuilder(Descriptions descriptions, ResourceKind resource)
                 schema["maxLength"] = length.MaximumLength;
                 break;
             case RegularExpressionAttribute pattern:
-                schema["pattern"] = pattern.Pattern;
+                // A rule has its own message, whereas the error of a schema's pattern prints the regular expression.
+                var skipNumbers = schema.ContainsKey("x-kubernetes-int-or-string") ? "type(self) == int || " : "";
+                schema["x-kubernetes-validations"] = new JsonArray(new JsonObject
+                {
+                    ["rule"] = $"{skipNumbers}self.matches(r'{pattern.Pattern}')",
+                    ["message"] = pattern.ErrorMessage,
+                });
                 break;
             case MaxEntriesAttribute entries:
                 schema[(string?)schema["type"] == "array" ? "maxItems" : "maxProperties"] = entries.Count;

@@ -88,7 +88,9 @@ public sealed class QuantityConverter : JsonConverter<Quantity>
         var text = reader.TokenType == JsonTokenType.Number
             ? reader.GetDecimal().ToString(CultureInfo.InvariantCulture)
             : reader.GetString();
-        return Quantity.TryParse(text, out var quantity) ? quantity : throw new JsonException($"\"{text}\" is not a quantity");
+        return Quantity.TryParse(text, out var quantity)
+            ? quantity
+            : throw new JsonException($"\"{text}\" is not a quantity, such as 512Mi or 2Gi");
     }
 
     public override void Write(Utf8JsonWriter writer, Quantity value, JsonSerializerOptions options) => writer.WriteStringValue(value.ToString());

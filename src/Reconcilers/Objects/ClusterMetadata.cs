@@ -55,6 +55,17 @@ public static class ClusterMetadata
         OwnerReferences = [Owner(cluster) with { Controller = true }],
     }.WithCommon(cluster.Spec);
 
+    /// <summary>Builds the metadata of a Secret that belongs to one ACL user, whose name is in a label.</summary>
+    public static V1ObjectMeta OwnedForUser(RedisCluster cluster, string name, string user)
+    {
+        var metadata = Owned(cluster, name);
+        var labels = new SortedDictionary<string, string>(metadata.Labels!.ToDictionary(), StringComparer.Ordinal)
+        {
+            [RedisClusterLabels.User] = user,
+        };
+        return metadata with { Labels = labels };
+    }
+
     /// <summary>
     /// Returns an owner reference that has an object deleted with the cluster. It is not a controller reference, so it
     /// also suits objects that a StatefulSet created.

@@ -34,12 +34,15 @@ public static class ClusterNames
     /// <summary>The Secret with all that an application needs to connect.</summary>
     public static string BindingSecret(string cluster) => $"{cluster}-binding";
 
-    /// <summary>The binding Secret of any ACL user. A hash keeps Cart, cart, a_b and a-b distinct.</summary>
-    public static string BindingSecret(string cluster, string user)
+    /// <summary>The binding Secret of any ACL user.</summary>
+    public static string BindingSecret(string cluster, string user) =>
+        user == AclUser.Default ? BindingSecret(cluster) : $"{BindingSecret(cluster)}-{UserSuffix(user)}";
+
+    /// <summary>An ACL user's name as part of a Secret's name. A hash keeps Cart, cart, a_b and a-b distinct.</summary>
+    public static string UserSuffix(string user)
     {
         var plain = user.ToLowerInvariant().Replace('_', '-').Replace('.', '-');
-        var hash = plain == user ? "" : $"-{ContentHash.Of(user)[..6]}";
-        return user == AclUser.Default ? BindingSecret(cluster) : $"{BindingSecret(cluster)}-{plain}{hash}";
+        return plain == user ? plain : $"{plain}-{ContentHash.Of(user)[..6]}";
     }
 
     /// <summary>The cert-manager Certificate, and the Secret that it populates.</summary>

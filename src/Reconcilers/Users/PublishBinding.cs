@@ -77,12 +77,19 @@ public static class PublishBinding
         ClusterCaches.SecretsReferencedBy(view.Observation.Cluster).Any(secret => secret.Name == name);
 
     static byte[]? ChoosePassword(ClusterView view, RedisClusterUser user) =>
-        user.PasswordSecrets is [var first, ..]
-        && Read(view.Observation.ReferencedSecrets.GetValueOrDefault(first.Name), first.Key) is { } password
+        ReadFirstPassword(view, user) is { } password
         && view.Members.All(member => member.Server.Users?.FirstOrDefault(one => one.Name == user.Name)?.PasswordHashes
             .Contains(ClientUsers.Hash(password)) == true)
             ? password
             : null;
+
+    static byte[]? ReadFirstPassword(ClusterView view, RedisClusterUser user) => user switch
+    {
+        { GeneratePassword: true } => Read(GeneratePasswords.Find(view, user.Name)),
+        { PasswordSecrets: [var first, ..] } =>
+            Read(view.Observation.ReferencedSecrets.GetValueOrDefault(first.Name), first.Key),
+        _ => null,
+    };
 
     static byte[]? ChoosePassword(ClusterView view)
     {

@@ -47,6 +47,7 @@ public sealed class UserState
         foreach (var user in restore.IsLocked ? [] : view.Spec.Users)
         {
             var login = ReadLogin(user.Name, user.PasswordSecrets, $"spec.users[{user.Name}].passwordSecrets");
+            login.UnionWith(user.GeneratePassword == true ? ReadGeneratedLogin(user.Name) : []);
             clients.Add(WithOldLogins(user.Name, login, string.Join(' ', new AclUser("", "", user.Rules).RuleTokens)));
         }
 
@@ -240,6 +241,11 @@ public sealed class UserState
                         StringComparer.Ordinal);
         }
     }
+
+    /// <summary>Reads the hashes of a generated password. Until there is one, the previous ones stay valid.</summary>
+    IEnumerable<string> ReadGeneratedLogin(string user) => GeneratePasswords.Find(_view, user) is { } secret
+        ? ClientUsers.PasswordHashes(secret.Data![Credentials.ClientPasswordKey])
+        : KnownLogin(user);
 
     /// <summary>Reads a user's password hashes. While a Secret is missing, the previous ones stay valid.</summary>
     SortedSet<string> ReadLogin(string user, IReadOnlyList<SecretKeyReference> sources, string field)

@@ -24,12 +24,13 @@ sealed class ClusterSecrets(KubernetesApi kubernetes, RedisCluster resource, Red
     /// <summary>Reads the login of a user in <c>spec.users</c> from its Secret.</summary>
     public async Task<RedisCredentials> ReadLoginAsync(string user, CancellationToken token)
     {
-        if (resource.Spec.Users.FirstOrDefault(one => one.Name == user) is not { PasswordSecrets: [var source, ..] })
+        var source = resource.Spec.Users.FirstOrDefault(one => one.Name == user) switch
         {
-            throw new UserErrorException(
-                $"--user {user}: spec.users of {_name.Name} has no such user: correct it, or add --password-file");
-        }
-
+            { GeneratePassword: true } => new SecretKeyReference { Name = UserPasswordSecret.NameOf(_name.Name, user) },
+            { PasswordSecrets: [var first, ..] } => first,
+            _ => throw new UserErrorException(
+                $"--user {user}: spec.users of {_name.Name} has no such user: correct it, or add --password-file"),
+        };
         return await TryReadLoginAsync(user, source, token) ?? throw new UserErrorException(
             $"--user {user}: key {source.Key} of Secret {source.Name} cannot be read: ask for a role that allows get "
             + "on that Secret, or add --password-file FILE");

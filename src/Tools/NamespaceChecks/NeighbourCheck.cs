@@ -62,10 +62,15 @@ public static class NeighbourCheck
         ];
     }
 
-    internal static List<string> NeededSecrets(RedisCluster cluster) =>
-        cluster.Spec.Auth is { Enabled: true, PasswordSecret: null }
-            ? [ClusterNames.CredentialsSecret(cluster.Metadata.Name!), ClusterNames.AuthSecret(cluster.Metadata.Name!)]
-            : [ClusterNames.CredentialsSecret(cluster.Metadata.Name!)];
+    internal static List<string> NeededSecrets(RedisCluster cluster)
+    {
+        var name = cluster.Metadata.Name!;
+        var isGenerated = cluster.Spec.Auth is { Enabled: true, PasswordSecret: null };
+        string[] auth = isGenerated ? [ClusterNames.AuthSecret(name)] : [];
+        var users = cluster.Spec.Users.Where(user => user.GeneratePassword == true)
+            .Select(user => UserPasswordSecret.NameOf(name, user.Name));
+        return [ClusterNames.CredentialsSecret(name), .. auth, .. users];
+    }
 
     /// <summary>Returns the labels of the first shard's pods.</summary>
     internal static Dictionary<string, string> PodLabels(RedisCluster cluster)

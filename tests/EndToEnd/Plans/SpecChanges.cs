@@ -156,6 +156,7 @@ sealed class SpecChanges(Random random, string operatorImage)
         new(
             Low,
             Valid($"'users':[{{'name':'cart','passwordSecrets':[{Password}],'rules':'~cart:* +get','binding':true}}]")),
+        new(Low, Valid("'users':[{'name':'search','generatePassword':true,'rules':'~* +get','binding':true}]")),
         new(Low, Invalid(Pick(
             $"'users':[{{'name':'default','passwordSecrets':[{Password}]}}]",
             "'users':[{'name':'cart','passwordSecrets':[{'name':'absent'}]}]"))),

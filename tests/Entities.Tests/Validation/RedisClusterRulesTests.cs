@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using System.Text.Json.Nodes;
 using Slotwise.Entities.Crd;
 using Slotwise.Entities.Tests.Crd;
@@ -70,8 +71,15 @@ public sealed class RedisClusterRulesTests
         Assert.True(RedisClusterRules.All.Single(rule => rule.Id == id).Check is null || RuleCases.Broken.Any(broken => broken.Rule == id));
 
     [Fact]
-    public void The_schema_holds_no_rule_that_has_no_twin() =>
-        Assert.Equal(Ids.Count, Schemas.Values.Sum(schema => schema["x-kubernetes-validations"]?.AsArray().Count ?? 0));
+    public void The_schema_holds_no_rule_that_has_no_twin()
+    {
+        // The twin of a field's pattern is its attribute, which FieldRanges checks.
+        var patterns = typeof(RedisCluster).Assembly.GetTypes().SelectMany(type => type.GetProperties())
+            .Count(property => property.IsDefined(typeof(RegularExpressionAttribute), inherit: false));
+        var rules = Schemas.Values.Sum(schema => schema["x-kubernetes-validations"]?.AsArray().Count ?? 0);
+
+        Assert.Equal(Ids.Count + patterns, rules);
+    }
 
     [Theory]
     [MemberData(nameof(Ids))]

@@ -61,6 +61,12 @@ static class RuleCases
         ("user-name", "orders", """{"users":[{"name":"default","passwordSecrets":[{"name":"x"}]}]}""", "spec.users[0].name"),
         ("user-name", "orders", """{"users":[{"name":"slotwise-operator","passwordSecrets":[{"name":"x"}]}]}""", "spec.users[0].name"),
         ("user-password", "orders", """{"users":[{"name":"app"}]}""", "spec.users[0].passwordSecrets"),
+        (
+            "user-password",
+            "orders",
+            """{"users":[{"name":"app","generatePassword":false}]}""",
+            "spec.users[0].passwordSecrets"
+        ),
         ("user-rules", "orders", """{"users":[{"name":"app","passwordSecrets":[{"name":"x"}],"rules":"~* >secret +@read"}]}""", "spec.users[0].rules"),
         ("user-rules", "orders", """{"users":[{"name":"app","passwordSecrets":[{"name":"x"}],"rules":"#0 ~*"}]}""", "spec.users[0].rules"),
         ("user-rules", "orders", """{"users":[{"name":"app","passwordSecrets":[{"name":"x"}],"rules":"~* nopass"}]}""", "spec.users[0].rules"),
@@ -84,6 +90,7 @@ static class RuleCases
         (new string('a', 40), "{}"),
         ("a", "{}"),
         ("orders-7-eu", "{}"),
+        ("orders", """{"users":[{"name":"app","generatePassword":true}]}"""),
         ("orders", """{"shards":500,"replicasPerShard":1}"""),
         ("orders", """{"shards":166,"replicasPerShard":5}"""),
         ("orders", """{"replicasPerShard":0,"config":{"min-replicas-to-write":0}}"""),

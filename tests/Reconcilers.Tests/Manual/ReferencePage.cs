@@ -54,19 +54,30 @@ static partial class ReferencePage
 
             """.ReplaceLineEndings("\n"));
         WriteRules(page, schema);
-        WriteObject(page, "spec", schema["properties"]!["spec"]!);
-        WriteObject(page, "status", schema["properties"]!["status"]!);
+        Dictionary<string, string> sections = [];
+        WriteObject(page, "spec", schema["properties"]!["spec"]!, sections);
+        WriteObject(page, "status", schema["properties"]!["status"]!, sections);
         page.Append("\n## Columns of `kubectl get`\n\n| Column | Source |\n|---|---|\n").AppendJoin("", columns);
         return page.ToString();
     }
 
-    static void WriteObject(StringBuilder page, string path, JsonNode schema)
+    /// <param name="sections">The path of the first section with each set of fields. Later ones link to it.</param>
+    static void WriteObject(StringBuilder page, string path, JsonNode schema, Dictionary<string, string> sections)
     {
         var element = schema["items"] ?? schema;
         var fields = element["properties"]!.AsObject();
         var required = Strings(element["required"]).ToList();
         page.Append(path.Contains('.') ? "\n### `" : "\n## `").Append(path).Append("`\n\n");
         page.Append(Text(schema["description"])).Append("\n\n");
+        if (!sections.TryAdd(fields.ToJsonString(), path))
+        {
+            var first = sections[fields.ToJsonString()];
+            var link = $"[`{first}`]({Anchor(first)})";
+            page.Append("It has the same fields as ").Append(link).Append(".\n");
+            WriteRules(page, schema);
+            return;
+        }
+
         if (path == "spec.config")
         {
             WriteDirectives(page, fields);
@@ -90,7 +101,7 @@ static partial class ReferencePage
         WriteRules(page, schema);
         foreach (var (name, field) in fields.Where(field => HasSection(field.Key, field.Value!)))
         {
-            WriteObject(page, $"{path}.{name}", field!);
+            WriteObject(page, $"{path}.{name}", field!, sections);
         }
     }
 
@@ -126,12 +137,14 @@ static partial class ReferencePage
     {
         _ when field["items"] is { } items => $"list of {TypeOf(parent, name, items)}",
         _ when KubernetesTypes.TryGetValue(name, out var link) => link,
-        _ when HasSection(name, field) => $"[object](#{$"{parent}{name}".Replace(".", "").ToLowerInvariant()})",
+        _ when HasSection(name, field) => $"[object]({Anchor(parent + name)})",
         _ when field["additionalProperties"] is { } values => $"map of {TypeOf(parent, name, values)}",
         _ when field["x-kubernetes-int-or-string"] is not null => "integer or string",
         _ when $"{field["format"]}" == "date-time" => "time",
         _ => field["type"]?.ToString() ?? throw new InvalidOperationException($"{parent}.{name} has no type"),
     };
+
+    static string Anchor(string path) => $"#{path.Replace(".", "").ToLowerInvariant()}";
 
     static string DefaultOf(JsonNode field) => field["default"]?.ToString() switch
     {
@@ -150,7 +163,9 @@ static partial class ReferencePage
             Range(field["minItems"], field["maxItems"], " items"),
             Range(field["minProperties"], field["maxProperties"], " entries"),
             field["x-kubernetes-list-map-keys"] is { } keys ? $"unique by {Code(keys)}" : null,
-            field["pattern"] is { } pattern ? $"matches `{pattern}`" : null,
+            field["properties"] is null && field["x-kubernetes-validations"] is JsonArray and [{ } rule]
+                ? Text(rule["message"])
+                : null,
         ];
         return limits.OfType<string>();
     }

@@ -18,7 +18,9 @@ public sealed record RedisClusterAccess
     /// NAME-external. You make the names resolve, for example with external-dns and serviceAnnotations. With NodePort all pods may share a name, as their ports differ.
     /// </summary>
     [StringLength(253, MinimumLength = 1)]
-    [RegularExpression(HostnamePattern)]
+    [RegularExpression(
+        HostnamePattern,
+        ErrorMessage = "must be a DNS name in lower case, without a port, such as {pod}.redis.example.com")]
     public string? Hostname { get; init; }
 
     /// <summary>Has no effect, and is allowed only with type Internal. Use hostname.</summary>

@@ -23,7 +23,9 @@ public sealed record RedisClusterAuth
     /// the new one.
     /// </summary>
     [StringLength(16, MinimumLength = 2)]
-    [RegularExpression("^([0-9]{1,3}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$")]
+    [RegularExpression(
+        "^([0-9]{1,3}h)?([0-9]{1,4}m)?([0-9]{1,5}s)?$",
+        ErrorMessage = "must be whole hours, minutes and seconds, such as 90s or 1h30m: write 24h, not 1d")]
     public string GracePeriod { get; init => field = value ?? field; } = "1h";
 
     /// <summary><see cref="GracePeriod"/> as a time; zero for a text that the schema refuses.</summary>

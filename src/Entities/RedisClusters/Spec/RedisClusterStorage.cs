@@ -6,13 +6,15 @@ public sealed record RedisClusterStorage
     const string SizePattern =
         "^([0-9]*[1-9][0-9]*(\\.[0-9]*)?|[0-9]*\\.[0-9]*[1-9][0-9]*)([kMGTPE]|[KMGTPE]i|[eE][0-9]{1,2})?$";
 
+    const string SizeMessage = "must be a size above zero in Kubernetes' units, such as 500Mi: write 2Gi, not 2GB";
+
     /// <summary>
     /// Size of each volume, such as 10Gi. Volumes grow in place where their class allows it. A smaller size gives each
     /// server a new volume, replicas first. An append-only file takes up to three times the memory limit while it is
     /// rewritten.
     /// </summary>
     [StringLength(32)]
-    [RegularExpression(SizePattern)]
+    [RegularExpression(SizePattern, ErrorMessage = SizeMessage)]
     public required Quantity Size { get; init; }
 
     /// <summary>
@@ -20,7 +22,7 @@ public sealed record RedisClusterStorage
     /// has to allow that.
     /// </summary>
     [StringLength(32)]
-    [RegularExpression(SizePattern)]
+    [RegularExpression(SizePattern, ErrorMessage = SizeMessage)]
     public Quantity? MaxSize { get; init; }
 
     /// <summary>

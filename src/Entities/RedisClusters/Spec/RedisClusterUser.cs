@@ -5,11 +5,20 @@ public sealed record RedisClusterUser
 {
     /// <summary>The user's name. Names that begin with slotwise- are the operator's own, and the user default is that of spec.auth.</summary>
     [StringLength(63, MinimumLength = 1)]
-    [RegularExpression("^[a-zA-Z0-9]([a-zA-Z0-9._-]*[a-zA-Z0-9])?$")]
+    [RegularExpression(
+        "^[a-zA-Z0-9]([a-zA-Z0-9._-]*[a-zA-Z0-9])?$",
+        ErrorMessage = "must consist of letters and digits, with dots, underscores or hyphens only between them")]
     public required string Name { get; init; }
 
     /// <summary>
-    /// Where the user's passwords are, at least one. Each of them is valid. Where the content of a Secret changes, the old password is accepted for auth.gracePeriod.
+    /// Whether the operator generates a password for the user, into the Secret NAME-auth-USER with the keys username
+    /// and password. Delete that Secret to get a new password.
+    /// </summary>
+    public bool? GeneratePassword { get; init; }
+
+    /// <summary>
+    /// The Secrets with the user's passwords, all of which are valid. At least one is needed without generatePassword.
+    /// When a Secret changes, the old password is accepted for auth.gracePeriod.
     /// </summary>
     [MaxEntries(4)]
     [ListMap("name", "key")]
@@ -20,12 +29,13 @@ public sealed record RedisClusterUser
     /// tries it first: what it refuses is changed nowhere.
     /// </summary>
     [StringLength(4096)]
-    [RegularExpression("^[^\\x00-\\x1f]*[\\r\\n]*$")]
+    [RegularExpression("^[^\\x00-\\x1f]*[\\r\\n]*$", ErrorMessage = "must be one line: in YAML, write >- and not |")]
     public string Rules { get; init => field = value ?? field; } = "";
 
     /// <summary>
-    /// Whether the user gets a Secret like NAME-binding, with its name and its first password: NAME-binding-USER. For a
-    /// user's name with capitals, dots or underscores, the Secret's name has small letters and hyphens, and a hash.
+    /// Whether the user gets a Secret like NAME-binding, named NAME-binding-USER. It has the generated password, or
+    /// else the first of passwordSecrets. If a user's name has capitals, dots or underscores, USER in the names of its
+    /// Secrets has lower-case letters and hyphens instead, and ends with a hash.
     /// </summary>
     public bool? Binding { get; init; }
 }

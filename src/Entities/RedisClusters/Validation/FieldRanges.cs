@@ -22,8 +22,8 @@ static partial class FieldRanges
             ? [new(path, text, $"must have {minimumLength} to {maximumLength} characters")]
             : [];
 
-    static IEnumerable<FieldError> RegularExpression(string path, object value, string pattern) =>
-        Matches(Text(value), pattern) ? [] : [new(path, Text(value), $"must match {pattern}")];
+    static IEnumerable<FieldError> RegularExpression(string path, object value, string pattern, string errorMessage) =>
+        Matches(Text(value), pattern) ? [] : [new(path, Text(value), errorMessage)];
 
     static IEnumerable<FieldError> MaxEntries<T>(string path, IReadOnlyCollection<T> entries, int count) =>
         entries.Count > count ? [new(path, $"{entries.Count} entries", $"must have at most {count} entries")] : [];

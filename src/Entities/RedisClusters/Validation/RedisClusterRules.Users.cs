@@ -23,10 +23,12 @@ public static partial class RedisClusterRules
         {
             Id = "user-password",
             Path = "spec",
-            Cel = "!has(self.users) || self.users.all(user, has(user.passwordSecrets) && size(user.passwordSecrets) > 0)",
-            Message = "users need at least one entry in passwordSecrets each, as nobody could log in otherwise: name a Secret and its key",
+            Cel = "!has(self.users) || self.users.all(user, (has(user.generatePassword) && user.generatePassword) "
+                + "|| (has(user.passwordSecrets) && size(user.passwordSecrets) > 0))",
+            Message = "users need a password each: set generatePassword to true, or name a Secret in passwordSecrets",
             FieldPath = ".users",
-            Check = cluster => InvalidUsers(cluster, "passwordSecrets", user => user.PasswordSecrets.Count == 0),
+            Check = cluster => InvalidUsers(
+                cluster, "passwordSecrets", user => user is { PasswordSecrets: [], GeneratePassword: not true }),
         },
         new()
         {

@@ -17,14 +17,12 @@ public static class BindingSecret
         var host = $"{ClusterNames.ClientService(name)}.{ns}.svc";
         var (scheme, port) = roots is null ? ("redis", ClusterPorts.Data) : ("rediss", ClusterPorts.Tls);
         var login = password.Length == 0 ? "" : $"{user}:{Escape(password)}@";
-        var metadata = ClusterMetadata.Owned(cluster, ClusterNames.BindingSecret(name, user));
-        var labels = new SortedDictionary<string, string>(metadata.Labels!.ToDictionary(), StringComparer.Ordinal)
-        {
-            [RedisClusterLabels.User] = user,
-        };
+        var secret = ClusterNames.BindingSecret(name, user);
         return new V1Secret
         {
-            Metadata = user == AclUser.Default ? metadata : metadata with { Labels = labels },
+            Metadata = user == AclUser.Default
+                ? ClusterMetadata.Owned(cluster, secret)
+                : ClusterMetadata.OwnedForUser(cluster, secret, user),
             Type = "servicebinding.io/redis",
             Data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal)
             {

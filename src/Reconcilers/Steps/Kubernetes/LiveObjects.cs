@@ -78,9 +78,14 @@ static class LiveObjects
             return StepOutcome.Failed($"{name} of an earlier cluster is still being deleted");
         }
 
-        var remedy = live is V1Secret && live.Metadata.Name == ClusterNames.AuthSecret(cluster?.Name ?? "")
-            ? "to use its password or that of another Secret, name the Secret in spec.auth.passwordSecret"
-            : "give the cluster another name (metadata.name), or rename that object";
+        var remedy = live switch
+        {
+            V1Secret when live.Metadata.Name == ClusterNames.AuthSecret(cluster?.Name ?? "") =>
+                "to use its password or that of another Secret, name the Secret in spec.auth.passwordSecret",
+            V1Secret when UserPasswordSecret.UserOf(desired, cluster?.Name ?? "") is { } user =>
+                $"replace generatePassword of user {user} by passwordSecrets, or rename that Secret",
+            _ => "give the cluster another name (metadata.name), or rename that object",
+        };
         owner ??= live.Metadata.OwnerReferences is [var first, ..] ? first : null;
         return StepOutcome.Refused(owner is null
             ? $"{name} exists and has no owner, but the operator did not make it for this cluster: {remedy}"
