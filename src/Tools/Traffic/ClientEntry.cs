@@ -12,6 +12,9 @@ sealed record ClientEntry(string Line)
     /// <summary>The client's name, or empty if Valkey's log has redacted it.</summary>
     public string Name => Field("name") is var name and not "*redacted*" ? name : "";
 
+    /// <summary>The name that the client's library has set; empty before Redis 7.2.</summary>
+    public string Library => Field("lib-name");
+
     public string LastCommand => Field("cmd");
 
     public long Age => Number("age");

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.RegularExpressions;
 using Slotwise.Applications;
 using Slotwise.EndToEnd.Clusters;
 using Slotwise.EndToEnd.Ledger;
@@ -62,7 +63,8 @@ public sealed class TenantTests(KubernetesFixture kubernetes) : CapacityTest(kub
             select new RedisCommand("SET", $"{SlotTags.Of(11000 + (key % 5384))}{key}", Value));
 
         Assert.Contains("slot 16000 has a key of", await RunAsync("plan", "--shards", "2"));
-        Assert.Contains("slot 16000 has a key of", await RunAsync("doctor"));
+        var findings = await RunAsync("doctor");
+        Assert.Single(Regex.Matches(findings, "slot 16000 has a key of|large string .* in slot 16000"));
     }
 
     [Theory]

@@ -92,6 +92,8 @@ sealed class GivenServer(int shard, int ordinal)
     /// <summary>How many votes it has asked for; null where it does not count its messages.</summary>
     public long? VoteRequests { get; set; } = 0;
 
+    public bool HasHostname { get; set; } = true;
+
     /// <summary>What was noted of it before this pass, where that differs from what is true now.</summary>
     public Func<MemberAnnotation, MemberAnnotation> Noted { get; set; } = note => note;
 }

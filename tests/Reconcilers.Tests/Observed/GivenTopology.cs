@@ -108,7 +108,7 @@ sealed class GivenTopology(IReadOnlyList<GivenServer> servers)
         Ip = server.Address,
         Port = ClusterPorts.Data,
         BusPort = ClusterPorts.Bus(GivenObjects.Key),
-        Hostname = ClusterNames.StableHost(GivenObjects.Key, server.Pod),
+        Hostname = server.HasHostname ? ClusterNames.StableHost(GivenObjects.Key, server.Pod) : "",
         Flags = server.Flags | (server.Follows is null ? ClusterNodeFlags.Master : ClusterNodeFlags.Replica) | (server.HasFailed ? ClusterNodeFlags.Failed : 0),
         MasterId = server.Follows is { } master ? IdOf(master) : null,
         ConfigEpoch = server.Epoch,

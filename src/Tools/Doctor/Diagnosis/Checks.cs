@@ -32,6 +32,7 @@ public static class Checks
         (OpenSlotCheck.Find, true),
         (LagCheck.Find, true),
         (ClientCheck.Find, true),
+        (AnnounceCheck.Find, true),
         (GhostServerCheck.Find, true),
         (PlacementCheck.FindColocated, false),
         (PlacementCheck.FindUneven, true),

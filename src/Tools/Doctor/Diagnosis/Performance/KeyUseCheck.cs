@@ -1,3 +1,4 @@
+using Slotwise.Data.Keys;
 using Slotwise.Tools.Traffic;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
@@ -5,6 +6,9 @@ namespace Slotwise.Tools.Doctor.Diagnosis;
 /// <summary>Finds hot keys, large keys, and keys that accumulate without a TTL.</summary>
 static class KeyUseCheck
 {
+    public const string SplitKey =
+        "have the application split or trim the key, read it in parts, and delete it only with UNLINK";
+
     const string Name = "keys";
     const int MaxKeys = 3;
     const double HotShare = 0.3;
@@ -20,7 +24,16 @@ static class KeyUseCheck
     const long LargeBytes = 10 << 20;
 
     public static IEnumerable<Finding> Find(Examination exam) =>
-        [.. FindHot(exam).Take(MaxKeys), .. FindUneven(exam), .. FindLarge(exam).Take(MaxKeys), .. FindGrowth(exam)];
+        [.. FindHot(exam).Take(MaxKeys), .. FindUneven(exam), .. FindLarge(exam), .. FindGrowth(exam)];
+
+    public static bool HasHotKey(Examination exam) => FindHot(exam).Any();
+
+    /// <summary>Returns the slots of the large keys that this check reports.</summary>
+    public static IEnumerable<int> SlotsOfLargeKeys(Examination exam) =>
+        LargeKeys(exam).Select(key => SlotHash.Of(key.Name));
+
+    static IEnumerable<LargeKey> LargeKeys(Examination exam) =>
+        exam.Workload.LargestKeys.Where(key => key.Bytes >= LargeBytes).Take(MaxKeys);
 
     /// <summary>Rates a hot key: a warning from half a core of CPU, else a note, as queues are hot by design.</summary>
     static Urgency UrgencyOf(ServerTraffic server) => server.CpuCores >= 0.5 ? Urgency.Warning : Urgency.Note;
@@ -66,20 +79,22 @@ static class KeyUseCheck
     }
 
     /// <summary>
-    /// Finds large keys, and warns only for those in the slow log. A key that is accessed element by element blocks the
-    /// server only when it is migrated or deleted.
+    /// Finds large keys, and warns only for those that are in the slow log or make the shards uneven. A key that is
+    /// accessed element by element blocks the server only when it is migrated or deleted.
     /// </summary>
     static IEnumerable<Finding> FindLarge(Examination exam) =>
-        from key in exam.Workload.LargestKeys
-        where key.Bytes >= LargeBytes
+        from key in LargeKeys(exam)
+        let slot = SlotHash.Of(key.Name)
+        let isSkewing = SkewCheck.IsFilledByOneKey(exam, slot)
         let name = KeyName.Of(key.Name)
         let isSlow = exam.Workload.Traffic.Servers.Any(server => server.SlowLog.Any(entry => entry.Key == name))
         select new Finding(
-            isSlow ? Urgency.Warning : Urgency.Note,
+            isSlow || isSkewing ? Urgency.Warning : Urgency.Note,
             Name,
-            $"a large {key.Type ?? "key"} takes {ByteText.Of(key.Bytes)}: all clients of its shard wait while it is "
-            + "read whole, deleted or moved",
-            "have the application split or trim the key, read it in parts, and delete it only with UNLINK")
+            $"a large {key.Type ?? "key"} takes {ByteText.Of(key.Bytes)} in slot {slot}"
+            + (isSkewing ? ", more than a shard's share" : "")
+            + ": all clients of its shard wait while it is read whole, deleted or moved",
+            SplitKey)
         {
             Key = name,
             Command = exam.CliCommandLine("", SlowCommandCheck.PartialReadCommand(key.Type), name),

@@ -10,8 +10,11 @@ static class PodCheck
 
     static readonly TimeSpan Recent = TimeSpan.FromDays(1);
 
+    /// <summary>Skips the pods of a node that is not Ready, because the finding about that node names them.</summary>
     public static IEnumerable<Finding> FindAbsent(Examination exam) =>
         from absent in WaitForPods.Find(exam.View)
+        let node = exam.View.Observation.Pods.FirstOrDefault(pod => pod.Name == absent.Pod)?.NodeName
+        where node is null || exam.View.Observation.FindNode(node) is not { IsReady: false }
         select new Finding(
             Urgency.Warning,
             Name,
