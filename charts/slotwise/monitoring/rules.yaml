@@ -68,7 +68,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.rediscluster }} has lacked nodes or slots for 15 minutes."
+          summary: "{{ $labels.namespace }}/{{ $labels.rediscluster }} has lacked servers or slots for 15 minutes."
           runbook_url: docs/operations.md#slotwiseclusterdegraded
 
       - alert: SlotwiseDegradedWhilePaused
@@ -79,7 +79,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.rediscluster }} lacks nodes or slots, and spec.paused forbids repairs."
+          summary: "{{ $labels.namespace }}/{{ $labels.rediscluster }} lacks servers or slots, and spec.paused forbids repairs."
           runbook_url: docs/operations.md#slotwisedegradedwhilepaused
 
       - alert: SlotwiseClusterStalled
@@ -105,7 +105,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.rediscluster }} has a change or repair that has stood still for 30 minutes."
+          summary: "{{ $labels.namespace }}/{{ $labels.rediscluster }} has a change or repair that has made no progress for 30 minutes."
           runbook_url: docs/operations.md#slotwisenoprogress
 
       # One lost host causes several failovers at once. They leave the window before the hour is over.
@@ -155,7 +155,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The certificate of {{ $labels.namespace }}/{{ $labels.rediscluster }} ends soon or is unusable."
+          summary: "The certificate of {{ $labels.namespace }}/{{ $labels.rediscluster }} expires soon or is unusable."
           runbook_url: docs/operations.md#slotwisecertificateexpiring
 
       # For an hour. The operator keeps the time of the loss in a Secret, so no change of leader hides one.
@@ -271,5 +271,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Most passes of the Slotwise operator{{ with $labels.namespace }} in {{ . }}{{ end }} fail."
+          summary: "Most reconciles of the Slotwise operator{{ with $labels.namespace }} in {{ . }}{{ end }} fail."
           runbook_url: docs/operations.md#slotwiseoperatorfailing

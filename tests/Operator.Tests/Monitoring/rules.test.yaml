@@ -55,7 +55,7 @@ tests:
         exp_alerts: &degraded
           - exp_labels: &warning {namespace: shop, rediscluster: orders, severity: warning}
             exp_annotations:
-              summary: shop/orders has lacked nodes or slots for 15 minutes.
+              summary: shop/orders has lacked servers or slots for 15 minutes.
               runbook_url: docs/operations.md#slotwiseclusterdegraded
       - {eval_time: 40m, alertname: SlotwiseClusterDegraded, exp_alerts: []}
     promql_expr_test:
@@ -167,7 +167,7 @@ tests:
         exp_alerts:
           - exp_labels: *warning
             exp_annotations:
-              summary: shop/orders lacks nodes or slots, and spec.paused forbids repairs.
+              summary: shop/orders lacks servers or slots, and spec.paused forbids repairs.
               runbook_url: docs/operations.md#slotwisedegradedwhilepaused
     promql_expr_test:
       - {expr: *fired, eval_time: 1h, exp_samples: [{labels: '{alertname="SlotwiseDegradedWhilePaused"}', value: 1}]}
@@ -201,7 +201,7 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shop, rediscluster: orders, condition: Reconciling, severity: warning}
             exp_annotations:
-              summary: shop/orders has a change or repair that has stood still for 30 minutes.
+              summary: shop/orders has a change or repair that has made no progress for 30 minutes.
               runbook_url: docs/operations.md#slotwisenoprogress
       - {eval_time: 52m, alertname: SlotwiseNoProgress, exp_alerts: []}
 
@@ -262,7 +262,7 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shop, rediscluster: orders, condition: CertificateExpiring, severity: warning}
             exp_annotations:
-              summary: The certificate of shop/orders ends soon or is unusable.
+              summary: The certificate of shop/orders expires soon or is unusable.
               runbook_url: docs/operations.md#slotwisecertificateexpiring
       - {eval_time: 40m, alertname: SlotwiseCertificateExpiring, exp_alerts: []}
 
@@ -468,7 +468,7 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: system, severity: warning}
             exp_annotations:
-              summary: Most passes of the Slotwise operator in system fail.
+              summary: Most reconciles of the Slotwise operator in system fail.
               runbook_url: docs/operations.md#slotwiseoperatorfailing
 
   - name: Clusters of one name have an alert each, and a paused one silences only its own
