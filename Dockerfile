@@ -21,7 +21,9 @@ COPY src/Applications/ src/Applications/
 COPY src/Gateway/ src/Gateway/
 COPY src/Tools/ src/Tools/
 COPY src/Operator/ src/Operator/
-RUN build/program.sh /program $TARGETARCH
+# slotwise version prints this commit, as the build has no Git metadata.
+ARG COMMIT
+RUN SourceRevisionId=$COMMIT build/program.sh /program $TARGETARCH
 
 FROM $RUNTIME_IMAGE
 LABEL org.opencontainers.image.title="slotwise" \
