@@ -48,7 +48,7 @@ describe_unit() {
         Operator.Unit) tests Operator.Tests 600 && each -namespace Slotwise.Operator.Tests.{Formats,Hosting} ;;
         Tools.Unit)
             tests Tools.Tests 600 -class- '*CommandTests'
-            each -namespace Slotwise.Tools.Tests.{Doctor.Diagnosis,NamespaceChecks,Plan,Replace,Status}
+            each -namespace Slotwise.Tools.Tests.{Doctor.Diagnosis,NamespaceChecks,Plan,Replace,Restart,Status}
             ;;
         Reconcilers.Unit) tests Reconcilers.Tests 600 -trait- Needs=Linux ;;
         Redis.Unit)

@@ -21,6 +21,9 @@ public sealed class KubernetesApi(
 
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 
+    /// <summary>The longest wait for a part of a log. The API server waits much longer for a lost node.</summary>
+    static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(10);
+
     readonly ApiTransport _transport = new(configuration, time);
     readonly ILogger _logger = logger ?? NullLogger<KubernetesApi>.Instance;
     readonly ResiliencePipeline _retry = RequestRetry.Create(time);
@@ -231,6 +234,39 @@ public sealed class KubernetesApi(
             new Call(HttpMethod.Get, RequestUri.Log(pod, container, lines, isPrevious), Retryable: false),
             cancellationToken);
         return System.Text.Encoding.UTF8.GetString(body);
+    }
+
+    /// <summary>Streams a container's log. Each line begins with its time in RFC 3339 form.</summary>
+    /// <exception cref="TimeoutException">Nothing came for <see cref="LogTimeout"/>, unless following.</exception>
+    public async IAsyncEnumerable<string> StreamLogAsync(
+        NamespacedName pod, LogRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var call = new Call(HttpMethod.Get, RequestUri.Log(pod, request), Retryable: false);
+        using var abort = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var response = await AwaitAsync(_transport.OpenAsync(
+            (client, credential, token) => client.SendAsync(call.ToMessage(), credential, token), abort.Token));
+        using var reader = new StreamReader(await response.Content.ReadAsStreamAsync(abort.Token));
+        while (await AwaitAsync(reader.ReadLineAsync(abort.Token).AsTask()) is { } line)
+        {
+            yield return line;
+        }
+
+        async Task<T> AwaitAsync<T>(Task<T> read)
+        {
+            try
+            {
+                return await read.WaitAsync(request.Follows ? Timeout.InfiniteTimeSpan : LogTimeout, time, abort.Token);
+            }
+            catch (TimeoutException)
+            {
+                await abort.CancelAsync();
+                throw;
+            }
+            catch (Exception exception) when (ApiTransport.IsConnectionFailure(exception, cancellationToken))
+            {
+                throw _transport.Unreachable(exception);
+            }
+        }
     }
 
     /// <summary>Connects to a port of a pod through the API server, as <c>kubectl port-forward</c> does.</summary>

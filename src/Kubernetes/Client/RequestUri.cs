@@ -54,6 +54,15 @@ static class RequestUri
             ("tailLines", lines.ToString(CultureInfo.InvariantCulture)),
             ("previous", isPrevious ? "true" : null));
 
+    public static string Log(NamespacedName pod, LogRequest request) =>
+        Build(
+            Object<V1Pod>(pod.Namespace, pod.Name, "log"),
+            ("container", request.Container),
+            ("timestamps", "true"),
+            ("sinceTime", request.Since?.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture)),
+            ("previous", request.IsPrevious ? "true" : null),
+            ("follow", request.Follows ? "true" : null));
+
     static string Build(string path, params IEnumerable<(string Name, string? Value)> parts)
     {
         var given = parts.Where(part => !string.IsNullOrEmpty(part.Value))

@@ -8,9 +8,11 @@ using Slotwise.Tools.Failover;
 using Slotwise.Tools.Following;
 using Slotwise.Tools.Keys;
 using Slotwise.Tools.Load;
+using Slotwise.Tools.Logs;
 using Slotwise.Tools.Plan;
 using Slotwise.Tools.PortForward;
 using Slotwise.Tools.Replace;
+using Slotwise.Tools.Restart;
 using Slotwise.Tools.Restores;
 using Slotwise.Tools.Status;
 using Slotwise.Tools.Top;
@@ -37,7 +39,9 @@ static class SlotwiseCommand
             new CliCommand().Build(),
             TopCommand.Build(),
             new KeysCommand().Build(),
+            LogsCommand.Build(),
             LoadCommand.Build(),
+            RestartCommand.Build(),
             FailoverCommand.Build(),
             ReplaceCommand.Build(),
             PortForwardCommand.Build(),
@@ -54,6 +58,11 @@ static class SlotwiseCommand
         try
         {
             var parsed = root.Parse(MoveCommandFirst(args));
+            if (UsageError.Find(parsed) is { } mistake)
+            {
+                throw new UserErrorException(mistake);
+            }
+
             var shutdownTimeout = parsed.CommandResult.Command == gateway
                 ? GatewayCommand.MaxShutdownDelay + ShutdownTimeout
                 : parsed.CommandResult.Command.Name == ArchiverObjects.Command

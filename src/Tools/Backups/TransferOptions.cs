@@ -34,11 +34,7 @@ sealed class TransferOptions
         HelpName = "NAME",
     };
 
-    readonly Option<string> _output = new Option<string>("--output", "-o")
-    {
-        Description = "Output format",
-        DefaultValueFactory = _ => "text",
-    }.AcceptOnlyFromAmong("text", "json");
+    readonly Option<string> _output = JsonOutput.NewOption();
 
     /// <summary>Lists the servers, with the applications' login and a direct or port-forwarded address.</summary>
     public static ServerList ServersOf(ClusterReader cluster) => async token =>

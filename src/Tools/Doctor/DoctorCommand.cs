@@ -18,7 +18,9 @@ static class DoctorCommand
         };
         var command = new Command("doctor", "Finds what is wrong with a RedisCluster or soon will be. Exit code 0: nothing, 2: something, 1: could not examine it") { name, bundle };
         var monitor = TrafficWatch.NewMonitorOption();
+        var format = JsonOutput.NewOption();
         command.Add(monitor);
+        command.Add(format);
         where.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
@@ -28,11 +30,12 @@ static class DoctorCommand
             var readings =
                 await DoctorReadings.CollectAsync(live, context, result.GetValue(monitor), cancellationToken);
             var findings = Checks.Run(readings.Examination);
-            var text = FindingsText.Write(readings, findings);
+            var isJson = result.GetValue(format) == "json";
 
             // Print the findings even if the examination was incomplete: a broken cluster is when they matter most.
             var (output, errors) = (result.InvocationConfiguration.Output, result.InvocationConfiguration.Error);
-            await output.WriteAsync(TextLayout.Fit(text));
+            await output.WriteAsync(
+                isJson ? FindingsJson.Of(readings, findings) : TextLayout.Fit(FindingsText.Write(readings, findings)));
             if (readings.WhyIncomplete is { } reason)
             {
                 await errors.WriteLineAsync(TextLayout.Wrap($"slotwise: {reason}", TextLayout.ErrorWidth));
@@ -40,10 +43,11 @@ static class DoctorCommand
 
             if (file is not null)
             {
-                text = FindingsText.Write(readings, [.. findings.Select(finding => finding.WithoutKeys())]);
+                var text = FindingsText.Write(readings, [.. findings.Select(finding => finding.WithoutKeys())]);
                 var files = await new Bundle(live.Api, readings).CollectAsync(text, cancellationToken);
                 await file.WriteAsync(readings.Examination.View.Observation, files, cancellationToken);
-                await output.WriteLineAsync($"\nWrote {file.Path} with {files.Count} files. Look through it before you share it.");
+                await (isJson ? errors : output).WriteLineAsync(
+                    $"\nWrote {file.Path} with {files.Count} files. Look through it before you share it.");
             }
 
             return readings.WhyIncomplete is not null ? 1

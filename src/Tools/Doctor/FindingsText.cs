@@ -9,7 +9,7 @@ static class FindingsText
     public static string Write(DoctorReadings readings, IReadOnlyList<Finding> findings)
     {
         var key = readings.Examination.View.Observation.Key;
-        var gaps = FindGaps(readings.Examination).Concat(readings.Examination.Workload.Gaps).ToList();
+        var gaps = Gaps(readings.Examination);
         var counts = string.Join(", ", findings.CountBy(finding => finding.Urgency).Select(count => Count(count.Key, count.Value)));
         var verdict = findings.Any(finding => finding.Urgency != Urgency.Note)
             ? counts
@@ -27,6 +27,9 @@ static class FindingsText
         gaps.ForEach(gap => text.Append($"\nNot checked: {gap}\n"));
         return text.ToString();
     }
+
+    /// <summary>Lists what could not be checked.</summary>
+    public static List<string> Gaps(Examination exam) => [.. FindGaps(exam), .. exam.Workload.Gaps];
 
     static string Count(Urgency urgency, int count) => urgency switch
     {

@@ -33,9 +33,13 @@ static partial class LogFilter
     /// <summary>Leaves out the lines about other clusters, in both formats of the log.</summary>
     public static string OfOperator(string log, NamespacedName cluster) => string.Concat(
         from line in log.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-        let subject = Subject().Match(line)
-        where !subject.Success || new NamespacedName(subject.Groups["ns"].Value, subject.Groups["name"].Value) == cluster
+        where (SubjectOf(line) ?? cluster) == cluster
         select $"{line}\n");
+
+    /// <summary>Returns the resource that a line of the operator is about; null if it names none.</summary>
+    public static NamespacedName? SubjectOf(string line) => Subject().Match(line) is { Success: true } subject
+        ? new NamespacedName(subject.Groups["ns"].Value, subject.Groups["name"].Value)
+        : null;
 
     /// <summary>
     /// Matches the log lines that a support bundle may keep: a Redis log line in any of three formats, a line of the

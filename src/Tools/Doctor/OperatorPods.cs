@@ -30,7 +30,7 @@ static class OperatorPods
             catch (Exception error)
                 when (error is KubernetesApiException or KubernetesUnreachableException or UserErrorException)
             {
-                // Not an error: the doctor needs the operator's pods only to advise spreading them over nodes.
+                // This is no error, as the callers can do without the operator's pods.
             }
         }
 

@@ -23,13 +23,13 @@ static class CompareCommand
             Description = "Compare only keys that match. May be given several times [default: spec.follow.keys]",
             HelpName = "PATTERN",
         };
-        var output = new Option<string>("--output", "-o") { Description = "Output format" };
+        var output = JsonOutput.NewOption();
         var where = new LiveOptions();
         var command =
             new Command("compare", "Compares a cluster with its source. Exit code 0: equal; 2: not; 1: failed")
         {
             name, sample.Within(1, 10_000_000), database.Within(0, int.MaxValue, "0 or more"), keys,
-            output.AcceptOnlyFromAmong("text", "json"),
+            output,
         };
         where.AddTo(command);
         command.SetAction(async (result, token) =>

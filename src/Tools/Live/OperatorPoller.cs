@@ -17,7 +17,7 @@ sealed partial class OperatorPoller(
     public required TimeSpan ReactionTimeout { get; init; }
 
     /// <summary>How long after a request the CLI delays printing what the operator is waiting for.</summary>
-    public TimeSpan QuietFor { get; init; }
+    public TimeSpan QuietFor { get; set; }
 
     public TimeSpan Elapsed => time.GetElapsedTime(_started);
 
@@ -29,7 +29,7 @@ sealed partial class OperatorPoller(
 
     /// <summary>Prints the operator's Reconciling or Stalled message, unless it was printed before.</summary>
     /// <param name="isRequestOpen">
-    /// Whether the user's failover or replace request is still pending. If not, the message is about other work.
+    /// Whether the user's request is still pending. If not, the message is about other work.
     /// </param>
     /// <returns>False if the operator has shown no work on the request for <see cref="ReactionTimeout"/>.</returns>
     public bool ReportProgress(ClusterView view, bool isRequestOpen)

@@ -33,12 +33,7 @@ static class PlanCommand
             Description = "A setting for spec.config; SETTING- removes one. May be given several times",
             HelpName = "SETTING=VALUE",
         };
-        var output = new Option<string>("--output", "-o")
-        {
-            Description = "Output format",
-            DefaultValueFactory = _ => "text",
-        };
-        output.AcceptOnlyFromAmong("text", "json");
+        var output = JsonOutput.NewOption();
         var where = new LiveOptions();
 
         var command = new Command("plan", "Shows what the operator would do about a change, and changes nothing. Exit code 0: no changes; 2: changes; 1: refused or failed")

@@ -1,15 +1,13 @@
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Slotwise.Reconcilers.Steps;
+using static Slotwise.Tools.CommandLine.JsonOutput;
 
 namespace Slotwise.Tools.Plan;
 
 /// <summary>Formats a forecast as JSON. The fields are documented in docs/cli.md, and stable.</summary>
 static class PlanJson
 {
-    static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, NewLine = "\n", Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     public static string Of(NamespacedName cluster, Forecast forecast)
     {
         var totals = PlanTotals.Of(forecast);
@@ -54,7 +52,7 @@ static class PlanJson
             },
             ["remarks"] = List(forecast.Remarks, remark => remark),
         };
-        return $"{plan.ToJsonString(Readable)}\n";
+        return Write(plan);
     }
 
     static JsonObject Step(ForecastAction action) => new()
@@ -89,6 +87,4 @@ static class PlanJson
     static JsonObject Reason(string reason, string message) => new() { ["reason"] = reason, ["message"] = message };
 
     static double? Seconds(TimeSpan? time) => time is { } known ? Math.Round(known.TotalSeconds, 1) : null;
-
-    static JsonArray List<T>(IEnumerable<T> items, Func<T, JsonNode?> write) => new([.. items.Select(write)]);
 }

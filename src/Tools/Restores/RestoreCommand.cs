@@ -59,11 +59,7 @@ sealed class RestoreCommand
     readonly Option<bool> _yes =
         new("--yes") { Description = "Approve Exact, unless it deletes more keys than its source has" };
 
-    readonly Option<string> _output = new Option<string>("--output", "-o")
-    {
-        Description = "Output format",
-        DefaultValueFactory = _ => "text",
-    }.AcceptOnlyFromAmong("text", "json");
+    readonly Option<string> _output = JsonOutput.NewOption();
 
     public static Command Build() => new RestoreCommand().ToCommand();
 

@@ -29,10 +29,10 @@ sealed class ClusterArgument(bool isOptional = false)
 
     public bool IsNamed(ParseResult result) => result.GetValue(_name) is not null;
 
-    public Task<string> ListAsync(ParseResult result, bool allNamespaces, CancellationToken cancellationToken)
+    public Task<string> ListAsync(ParseResult result, bool allNamespaces, bool isJson, CancellationToken token)
     {
         var (configuration, any) = _where.Locate(result, name: "*");
-        return ClusterList.ReadAsync(configuration, allNamespaces ? null : any.Namespace, cancellationToken);
+        return ClusterList.ReadAsync(configuration, allNamespaces ? null : any.Namespace, isJson, token);
     }
 
     /// <summary>

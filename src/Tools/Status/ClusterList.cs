@@ -7,12 +7,18 @@ namespace Slotwise.Tools.Status;
 static class ClusterList
 {
     /// <param name="ns">Null for all namespaces.</param>
-    public static async Task<string> ReadAsync(KubernetesConfiguration configuration, string? ns, CancellationToken cancellationToken)
+    public static async Task<string> ReadAsync(
+        KubernetesConfiguration configuration, string? ns, bool isJson, CancellationToken cancellationToken)
     {
         using var kubernetes = new KubernetesApi(configuration, TimeProvider.System);
         try
         {
             var clusters = (await kubernetes.ListAsync<RedisCluster>(ns, new ListOptions { Limit = null }, cancellationToken)).Items;
+            if (isJson)
+            {
+                return StatusJson.OfList(clusters.Select(SnapshotOf));
+            }
+
             IEnumerable<string[]> lines = [["NAMESPACE", "NAME", "SHARDS", "READY", "SLOTS", "STATE"], .. clusters.Select(Line)];
             var rows = lines.Select(line => ns is null ? line : line[1..]);
             return clusters.Count > 0 ? TextLayout.Table([.. rows], TextLayout.TerminalWidth)
@@ -37,10 +43,12 @@ static class ClusterList
             : state;
     }
 
+    static ClusterSnapshot SnapshotOf(RedisCluster cluster) =>
+        new(cluster, []) { Age = TimeProvider.System.GetUtcNow() - cluster.Metadata.CreationTimestamp };
+
     static string[] Line(RedisCluster cluster)
     {
-        var age = TimeProvider.System.GetUtcNow() - cluster.Metadata.CreationTimestamp;
-        var snapshot = new ClusterSnapshot(cluster, []) { Age = age };
+        var snapshot = SnapshotOf(cluster);
         var state = snapshot.IsDeleting ? "being deleted" : (cluster.Spec.Paused ? "paused; " : "") + State(snapshot);
         return [cluster.Metadata.NamespaceProperty!, cluster.Metadata.Name!, $"{cluster.Status?.DesiredShards ?? cluster.Spec.Shards}", cluster.Status?.Ready ?? "-", cluster.Status?.Slots ?? "-", state];
     }

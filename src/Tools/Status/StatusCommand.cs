@@ -15,20 +15,27 @@ static class StatusCommand
             HelpName = "SECONDS",
             DefaultValueFactory = _ => 300,
         }.Within(1, int.MaxValue, "at least 1 second");
+        var format = JsonOutput.NewOption();
 
         var command = new Command("status", "Shows the state and progress of a RedisCluster. Without NAME: lists them")
         {
-            all, watch, untilReady, timeout,
+            all, watch, untilReady, timeout, format,
         };
         cluster.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
             var output = result.InvocationConfiguration.Output;
             var isOnce = !result.GetValue(watch) && !result.GetValue(untilReady);
+            var isJson = result.GetValue(format) == "json";
+            if (isJson && !isOnce)
+            {
+                throw new UserErrorException("-o json prints once: leave out --watch and --until-ready");
+            }
+
             if (!cluster.IsNamed(result))
             {
                 await output.WriteAsync(isOnce
-                    ? await cluster.ListAsync(result, result.GetValue(all), cancellationToken)
+                    ? await cluster.ListAsync(result, result.GetValue(all), isJson, cancellationToken)
                     : throw new UserErrorException("--watch and --until-ready follow one cluster: give its NAME"));
                 return 0;
             }
@@ -42,7 +49,8 @@ static class StatusCommand
             if (isOnce)
             {
                 var snapshot = await reader.ReadAsync(cancellationToken);
-                await output.WriteAsync(ClusterText.Full(snapshot, TextLayout.TerminalWidth));
+                await output.WriteAsync(
+                    isJson ? StatusJson.Of(snapshot) : ClusterText.Full(snapshot, TextLayout.TerminalWidth));
                 return 0;
             }
 

@@ -18,6 +18,7 @@ sealed class TopCommand(ClusterReader reader, ServerSessions sessions)
     /// </summary>
     static readonly TimeSpan PausePerClient = TimeSpan.FromMilliseconds(0.5);
     static readonly TimeSpan MinPause = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan KeyInterval = TimeSpan.FromMilliseconds(50);
 
     readonly TrafficWatch _watch = new(reader.Live.Api, reader.Live.Name.Namespace);
     List<ServerClient> _servers = [];
@@ -46,6 +47,7 @@ sealed class TopCommand(ClusterReader reader, ServerSessions sessions)
             if (result.GetValue(format) is null && !Console.IsOutputRedirected)
             {
                 await top.ShowLiveAsync(report, token);
+                return 0;
             }
 
             await result.InvocationConfiguration.Output.WriteAsync(result.GetValue(format) == "json"
@@ -56,18 +58,37 @@ sealed class TopCommand(ClusterReader reader, ServerSessions sessions)
         return command;
     }
 
-    /// <summary>Refreshes the view until Ctrl-C. The last report stays on the screen.</summary>
-    Task ShowLiveAsync(TopReport first, CancellationToken token) => AnsiConsole.Live(Text.Empty)
-        .Cropping(VerticalOverflowCropping.Bottom)
-        .StartAsync(async screen =>
+    /// <summary>Refreshes the view until q or Ctrl-C is pressed. The last report stays on the screen.</summary>
+    async Task ShowLiveAsync(TopReport first, CancellationToken token)
+    {
+        using var quit = CancellationTokenSource.CreateLinkedTokenSource(token);
+        var showing = AnsiConsole.Live(Text.Empty).Cropping(VerticalOverflowCropping.Bottom).StartAsync(async screen =>
         {
-            for (var report = first; ; report = await PollAsync(monitor: null, token))
+            for (var report = first; ; report = await PollAsync(monitor: null, quit.Token))
             {
                 var text = TopText.Write(report, AnsiConsole.Profile.Width, AnsiConsole.Profile.Height);
                 screen.UpdateTarget(new Text(text.TrimEnd()));
-                await Task.Delay(_pause, token);
+                await Task.Delay(_pause, quit.Token);
             }
         });
+        while (!showing.IsCompleted && !WasQuitPressed())
+        {
+            await Task.WhenAny(showing, Task.Delay(KeyInterval, CancellationToken.None));
+        }
+
+        await quit.CancelAsync();
+        try
+        {
+            await showing;
+        }
+        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        {
+            // The user has pressed q.
+        }
+    }
+
+    static bool WasQuitPressed() =>
+        !Console.IsInputRedirected && Console.KeyAvailable && Console.ReadKey(intercept: true).KeyChar is 'q' or 'Q';
 
     async Task<TopReport> PollAsync(int? monitor, CancellationToken token)
     {

@@ -62,6 +62,7 @@ public sealed class CliTests(KubernetesFixture kubernetes) : SlowTest(kubernetes
     {
         await WriteLargeKeyAsync();
         Assert.Contains("orders-1-", await TypeAsync("top", 130, ("SLOW LOG", @"\003")));
+        Assert.Contains("orders-1-", await TypeAsync("top", 0, ("SLOW LOG", "q")));
         var keys = JsonNode.Parse(await RunAsync($"slotwise keys {Orders} -o json"))!;
         Assert.Equal(LargeKey, $"{keys["largest"]![0]!["key"]}");
         Assert.Contains("2 replicas", $"{keys["method"]}");
@@ -83,6 +84,7 @@ public sealed class CliTests(KubernetesFixture kubernetes) : SlowTest(kubernetes
 
         Assert.Contains("pods/exec", await RunAsync($"slotwise cli {reader}", exitCode: 1));
         Assert.Contains("pods/portforward", await RunAsync($"slotwise top {reader}", exitCode: 1));
+        Assert.Contains("pods/log", await RunAsync($"slotwise logs {reader}", exitCode: 1));
     }
 
     /// <summary>Runs a command in a terminal, and types each input once its cue is on the screen.</summary>

@@ -60,6 +60,24 @@ public sealed class CommandLineTests
     }
 
     [Theory]
+    [InlineData("statsu orders -n shop", "'statsu'. Did you mean status?")]
+    [InlineData("backup lst orders", "'lst'. Did you mean list?")]
+    [InlineData("destroy", "'destroy'. See slotwise --help")]
+    [InlineData("status --wach", "'--wach'. Did you mean --watch?")]
+    [InlineData("logs orders --folow", "'--folow'. Did you mean --follow?")]
+    [InlineData("restore orders --mode exact", "--mode: 'exact' not recognized. Did you mean Exact?")]
+    [InlineData("doctor orders -o yaml", "Use one of json, text.")]
+    [InlineData("logs orders --since 1d", "such as 90s, 10m or 24h")]
+    [InlineData("restart", "See slotwise restart --help")]
+    public async Task A_mistyped_command_line_gives_one_line_with_a_suggestion(string arguments, string suggestion)
+    {
+        var result = await SlotwiseProcess.RunAsync(arguments.Split(' '));
+
+        AssertOneLine(result, suggestion);
+        Assert.Equal("", result.Output);
+    }
+
+    [Theory]
     [InlineData("run")]
     [InlineData("status sample")]
     [InlineData("check sample")]

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using System.Text.Json.Nodes;
 
 namespace Slotwise.Tools.Tests.Doctor;
 
@@ -37,6 +38,25 @@ public sealed class DoctorCommandTests : IDisposable
         await using var api = await ApiServer.StartAsync();
 
         AssertOneLine("orders", await SlotwiseProcess.RunAsync("doctor", "orders", "--kubeconfig", api.Kubeconfig));
+    }
+
+    [Fact]
+    public async Task JSON_has_the_findings_of_the_text_and_nothing_else_is_printed()
+    {
+        await using var api = await ApiServer.StartAsync();
+        api.Objects[Resource] = Cluster;
+        string[] line = ["doctor", "orders", "--kubeconfig", api.Kubeconfig];
+
+        var text = await SlotwiseProcess.RunAsync(line);
+        var json = await SlotwiseProcess.RunAsync([.. line, "-o", "json", "--bundle", $"{_directory}/report.tar.gz"]);
+
+        var report = JsonNode.Parse(json.Output)!;
+        var findings = report["findings"]!.AsArray();
+        Assert.Equal((text.ExitCode, "default/orders"), (json.ExitCode, $"{report["namespace"]}/{report["name"]}"));
+        Assert.Equal(text.Output.Split("Remedy: ").Length - 1, findings.Count);
+        Assert.Contains(findings, finding => $"{finding!["severity"]} {finding["check"]}" == "warning operator");
+        Assert.All(findings, finding => Assert.Contains($"Remedy: {finding!["remedy"]}\n", text.Output));
+        Assert.Contains($"{report["error"]}", text.Errors);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Slotwise.Entities;
 
 namespace Slotwise.Tools.Tests.Status;
@@ -21,6 +22,35 @@ public sealed class StatusCommandTests
         Assert.Equal(0, result.ExitCode);
         Assert.StartsWith("default/sample: 3 shards with 1 replica each, redis:7.0\n", result.Output);
         Assert.Contains("\n1      sample-1-0  sample-1-1  5461-10922 ", result.Output);
+    }
+
+    [Fact]
+    public async Task It_prints_a_cluster_and_the_list_as_JSON()
+    {
+        await using var api = await ApiServer.StartAsync();
+        api.Objects[Path] = ReadyCluster;
+        api.Objects["/apis/redis.slotwise.dev/v1beta1/redisclusters"] = List(Pictures.Ready.Resource);
+
+        var one = await RunAsync("sample");
+        var all = await RunAsync("-A");
+        var none = await RunAsync("-n", "empty");
+
+        Assert.Equal((true, false), ((bool)one["ready"]!, (bool)one["reachable"]!));
+        Assert.Equal("Ready True", $"{one["conditions"]![0]!["type"]} {one["conditions"]![0]!["status"]}");
+        Assert.Equal(
+            """{"index":1,"master":"sample-1-0","replicas":[{"pod":"sample-1-1","state":null}],"ranges":"5461-10922","""
+            + """
+              "keys":null,"bytes":null}
+              """,
+            one["shards"]![1]!.ToJsonString());
+        Assert.Equal("sample ready", $"{all["clusters"]![0]!["name"]} {all["clusters"]![0]!["state"]}");
+        Assert.Empty(none["clusters"]!.AsArray());
+
+        async Task<JsonNode> RunAsync(params string[] options)
+        {
+            string[] line = ["status", "-o", "json", "--kubeconfig", api.Kubeconfig, .. options];
+            return JsonNode.Parse((await SlotwiseProcess.RunAsync(line)).Output)!;
+        }
     }
 
     [Fact]
@@ -58,9 +88,6 @@ public sealed class StatusCommandTests
             """,
             all.Output);
         Assert.Equal(new SlotwiseResult(0, "There is no RedisCluster in namespace empty; -A lists those of all namespaces.\n", ""), none);
-
-        static string List(params RedisCluster[] clusters) =>
-            $$"""{"metadata": {"resourceVersion": "1"}, "items": [{{string.Join(',', clusters.Select(cluster => JsonSerializer.Serialize(cluster, RedisCluster.JsonTypeInfo)))}}]}""";
     }
 
     [Theory]
@@ -123,5 +150,11 @@ public sealed class StatusCommandTests
         Assert.Equal(2, lines.Count);
         Assert.EndsWith("waiting for 5 nodes to meet", lines[0]);
         Assert.EndsWith(": ready", lines[1]);
+    }
+
+    static string List(params RedisCluster[] clusters)
+    {
+        var items = clusters.Select(cluster => JsonSerializer.Serialize(cluster, RedisCluster.JsonTypeInfo));
+        return $$"""{"metadata": {"resourceVersion": "1"}, "items": [{{string.Join(',', items)}}]}""";
     }
 }
