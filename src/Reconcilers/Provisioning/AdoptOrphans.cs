@@ -36,6 +36,8 @@ public static class AdoptOrphans
         IEnumerable<IStep> others =
         [
             .. Adopt(view, objects.Secrets, secret => BindingSecret.IsBindingSecret(secret, name)),
+            .. Adopt(view, objects.Secrets, secret => UserPasswordSecret.UserOf(secret, name) is not null
+                && ClusterCaches.SecretsReferencedBy(view.Observation.Cluster).All(named => named.Name != secret.Name)),
             .. Adopt(view, objects.Services, service => IsService(name, service.Name!)),
             .. Adopt(view, objects.NetworkPolicies, policy => policy.Name == ClusterNames.NetworkPolicy(name)),
             .. Adopt(view, objects.DisruptionBudgets, budget => budget.Name == gateway || IsOfShard(name, budget)),

@@ -20,7 +20,7 @@ static class MemoryConditions
         Intervention.StrandedPipeline => (
             "ClientsDisconnected",
             $"{Plural.Of(one.Count, "client")} of {one.Pod} had to be disconnected, as this Valkey leaves pipelines "
-            + "unanswered after a pause (valkey #4531): use a release with that fix"),
+            + "unanswered after a pause (valkey #4531): keep pipelines below 14 kB, or raise the memory limit"),
         Intervention.ReplicaBuffer => (
             "ReplicasDisconnected",
             $"{Plural.Of(one.Count, "replica")} of {one.Pod} had to be disconnected, as the writes that waited for a "

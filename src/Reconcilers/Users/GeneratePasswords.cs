@@ -36,16 +36,22 @@ public static class GeneratePasswords
     }
 
     /// <summary>
-    /// Deletes the Secrets of removed users, so that a later user of the same name does not inherit the password. A
-    /// Secret that the spec references stays.
+    /// Deletes Secrets whose password is no longer valid, so that a later user of the same name does not inherit it.
+    /// A Secret that the spec references stays.
     /// </summary>
     static IEnumerable<IStep> DeleteUnused(ClusterView view, List<RedisClusterUser> users) =>
         from secret in view.Observation.Objects.Secrets
         let owner = UserPasswordSecret.UserOf(secret.Metadata, view.Observation.Key.Name)
         where owner is not null && view.IsOurs(secret) && secret.Metadata.DeletionTimestamp is null
-        where !users.Exists(user => user.Name == owner)
+        where !users.Exists(user => user.Name == owner) && !IsStillValid(view, owner, secret)
         where !ClusterCaches.SecretsReferencedBy(view.Observation.Cluster).Contains(NamespacedName.Of(secret))
         select new DeleteObject<V1Secret>(view.Observation.Key.Namespace, secret.Metadata.Name!, secret.Metadata.Uid!);
+
+    /// <summary>A replaced password is valid for its grace period, and until the new one can be read.</summary>
+    static bool IsStillValid(ClusterView view, string user, V1Secret secret) =>
+        UserState.Of(view).File.Find(user) is { } login
+        && Credentials.Read(secret, Credentials.ClientPasswordKey) is { } password
+        && login.PasswordHashes.Contains(ClientUsers.Hash(password));
 }
 
 /// <summary>Stores a new password for a user. The plan does not contain it, as plans are shown and logged.</summary>

@@ -73,7 +73,7 @@ sealed class OpenSslContexts
     static CryptographicException Unsupported(string member) => new(
         $"Ed25519 and RSA-PSS keys do not work on {RuntimeInformation.FrameworkDescription}, as the private {member} "
             + $"of its {nameof(SslStreamCertificateContext)} has changed: use an RSA or ECDSA key, "
-            + "or a released image or native download of Slotwise");
+            + "or a native build of Slotwise (make downloads)");
 
     [SuppressMessage("Reliability", "CA2000", Justification = "the context keeps the certificate")]
     (object Context, SafeHandle Certificate, SafeHandle Key) CreateWithPlaceholder(

@@ -37,8 +37,12 @@ static class OperatorPods
         return [];
     }
 
+    /// <summary>Returns the operator's own container. A service mesh may put its proxy first.</summary>
+    public static V1Container? ContainerOf(V1Pod pod) =>
+        pod.Spec?.Containers.FirstOrDefault(container => container.Args is ["run", ..]);
+
     static bool Watches(V1Pod pod, string ns) => pod is { Metadata.DeletionTimestamp: null, Status.Phase: "Running" }
-        && pod.Spec?.Containers.FirstOrDefault(container => container.Args is ["run", ..])?.Args is { } args
+        && ContainerOf(pod)?.Args is { } args
         && (args.Contains($"--namespace={ns}")
             || !args.Any(arg => arg.StartsWith("--namespace", StringComparison.Ordinal)));
 }

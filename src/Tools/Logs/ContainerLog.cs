@@ -11,20 +11,23 @@ sealed class ContainerLog(
 {
     DateTimeOffset? _position = since;
     int _restarts;
+    bool _wasRunning;
 
     /// <summary>Whether the last read reached the end of the log without an error.</summary>
     public bool WasRead { get; private set; }
 
     /// <summary>Whether there may be lines that no read has returned yet.</summary>
     public bool MayHaveMore(LogSource source) =>
-        !WasRead || source.Container.State?.Running is not null || source.Container.RestartCount > _restarts;
+        !WasRead || _wasRunning || source.Container.RestartCount > _restarts;
 
     /// <summary>Returns the new lines. After a restart, those of the previous run come first.</summary>
     public async IAsyncEnumerable<LogLine> ReadAsync(
         LogSource source, bool follows, [EnumeratorCancellation] CancellationToken token)
     {
         bool[] runs = source.Container.RestartCount > _restarts ? [true, false] : [false];
-        (_restarts, WasRead) = (source.Container.RestartCount, true);
+        _restarts = source.Container.RestartCount;
+        _wasRunning = source.Container.State?.Running is not null;
+        WasRead = true;
         foreach (var isPrevious in runs)
         {
             // The API server rounds the time down to seconds, so it sends some lines again.

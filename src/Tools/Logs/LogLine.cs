@@ -32,7 +32,7 @@ sealed record LogLine(DateTimeOffset At, string Source, string Text)
                 ? $"{line["level"]}: {message} {line["error"]}"
                 : Text;
         }
-        catch (Exception error) when (error is JsonException or ArgumentException)
+        catch (Exception error) when (error is JsonException or ArgumentException or InvalidOperationException)
         {
             return Text;
         }

@@ -46,7 +46,7 @@ sealed record LogSource(V1Pod Pod, V1ContainerStatus Container, string Label, bo
             reportMissing("the operator's lines: none of its pods runs, or you may not list pods in its namespace");
         }
 
-        sources.AddRange(operators.SelectMany(pod => Of(pod, pod.Spec!.Containers[0].Name, isOperator: true)));
+        sources.AddRange(operators.SelectMany(pod => Of(pod, OperatorPods.ContainerOf(pod)?.Name, isOperator: true)));
         return [.. sources.DistinctBy(source => source.Id)];
 
         List<LogSource> Of(V1Pod pod, string? only, bool isOperator)

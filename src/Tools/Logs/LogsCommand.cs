@@ -27,15 +27,23 @@ static partial class LogsCommand
         {
             var (configuration, cluster) = where.Locate(result, result.GetRequiredValue(name));
             using var api = new LiveApi(configuration);
-            var (output, errors) = (result.InvocationConfiguration.Output, result.InvocationConfiguration.Error);
+            var output = PipeOutput.TryOpen() ?? result.InvocationConfiguration.Output;
+            var errors = result.InvocationConfiguration.Error;
             var merge = new LogMerge(api, cluster, TimeProvider.System.GetUtcNow() - result.GetValue(since));
-            var hasRead = await merge.PrintExistingAsync(output, errors, token);
-            if (result.GetValue(follow))
+            try
             {
-                await merge.FollowAsync(output, errors, token);
-            }
+                var hasRead = await merge.PrintExistingAsync(output, errors, token);
+                if (result.GetValue(follow))
+                {
+                    await merge.FollowAsync(output, errors, token);
+                }
 
-            return hasRead ? 0 : 1;
+                return hasRead ? 0 : 1;
+            }
+            catch (IOException error) when (error.HResult == PipeOutput.BrokenPipe)
+            {
+                return 0;
+            }
         });
         return command;
     }

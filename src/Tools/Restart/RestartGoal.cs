@@ -1,5 +1,7 @@
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Rollout;
+using Slotwise.Reconcilers.Status;
 using Slotwise.Tools.Doctor.Diagnosis;
 
 namespace Slotwise.Tools.Restart;
@@ -28,8 +30,8 @@ sealed record RestartGoal(RedisCluster Cluster, IReadOnlyList<PodObservation> Po
             _ when pods is [] && goal.IsRolling => $"{name} has no pods: see slotwise status {name} -n {ns}",
             _ when pods is [] =>
                 $"{name} has no pod \"{podName}\", or is removing it: see slotwise status {name} -n {ns}",
-            _ when goal.FindSoleCopies(view).FirstOrDefault(pod => !KeepsKeys(view, pod)) is { } sole =>
-                $"{sole.Name} may have the only copy of its keys, and no append-only file on a volume keeps them: "
+            _ when goal.FindSoleCopies(view).FirstOrDefault(pod => !goal.KeepsKeys(view, pod)) is { } sole =>
+                $"{sole.Name} may have the only copy of its keys, and no complete append-only file on a volume: "
                 + (view.Spec.ReplicasPerShard == 0
                     ? "set spec.replicasPerShard to 1 first"
                     : $"wait until its shard has a replica in sync, or see slotwise doctor {name} -n {ns}"),
@@ -60,6 +62,32 @@ sealed record RestartGoal(RedisCluster Cluster, IReadOnlyList<PodObservation> Po
             member.Ordinal == old.Ordinal && member.Pod.Uid != old.Uid && ServerHealth.IsReady(view, member)));
 
     /// <summary>
+    /// Whether the restart is complete. A rolling update also covers pods that were absent at its start, or that a
+    /// drain has recreated from the old template.
+    /// </summary>
+    public bool IsReached(ClusterView view) =>
+        FindRestarted(view).Count() == Pods.Count
+        && (!IsRolling || (RolloutState.Of(view).Reason is null && AreAllReady(view)));
+
+    /// <summary>Returns what keeps the operator from continuing until the user acts; null if nothing does.</summary>
+    public string? FindStall(ClusterView view)
+    {
+        // While an update is due, Reconciling always begins with its progress. Any more text names work or a wait, and
+        // then the refusal is about something else.
+        var active = view.Observation.Cluster.Status?.Conditions.Where(one => one.Status == "True").ToList() ?? [];
+        var work = active.Find(one => one.Type == Conditions.Reconciling)?.Message;
+        return view.Spec.Paused ? "spec.paused is true"
+            : IsRolling && view.Spec.Update.Paused ? "spec.update.paused is true"
+            : work is null || work == Progress.Describe(view)?.Message
+                ? active.Find(one => one.Type == Conditions.Stalled)?.Message
+            : null;
+    }
+
+    static bool AreAllReady(ClusterView view) =>
+        view.Members.Count(member => IsWanted(view, member.Pod) && ServerHealth.IsReady(view, member))
+        == view.Spec.Shards * view.Spec.ServersPerShard;
+
+    /// <summary>
     /// Returns the pods whose keys no other server would serve meanwhile. A rolling update waits for replicas by
     /// itself, so it has such pods only if the spec asks for no replicas.
     /// </summary>
@@ -67,8 +95,14 @@ sealed record RestartGoal(RedisCluster Cluster, IReadOnlyList<PodObservation> Po
         ? view.Spec.ReplicasPerShard == 0
         : !view.MembersOf(pod.Shard).Any(other => other.Pod.Uid != pod.Uid && ServerHealth.IsServing(view, other)));
 
-    static bool KeepsKeys(ClusterView view, PodObservation pod) =>
-        view.HasVolume(pod) && pod.Server?.Info is { IsAofEnabled: true, IsAofWriteOk: true };
+    /// <summary>
+    /// Whether the server's volume has all its keys. A rolling update waits for a running rewrite by itself.
+    /// </summary>
+    bool KeepsKeys(ClusterView view, PodObservation pod) =>
+        view.HasVolume(pod)
+        && view.MembersOf(pod.Shard).FirstOrDefault(member => member.Pod.Uid == pod.Uid) is { } member
+        && member.Server.Info is { IsAofEnabled: true, IsAofWriteOk: true } info
+        && (IsRolling || (info is { IsAofBehind: false, IsAofRewriteOk: true } && !AofRepair.IsDue(view, member)));
 
     static bool IsWanted(ClusterView view, PodObservation pod) =>
         pod.Shard < view.Spec.Shards && pod.Ordinal < view.Spec.ServersPerShard;

@@ -1,6 +1,4 @@
 using System.Net;
-using Slotwise.Reconcilers.Rollout;
-using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Tools.Live;
 
@@ -96,21 +94,19 @@ sealed class RestartRun(
         while (poller.Elapsed - lastRestart < PodTimeout)
         {
             var view = await poller.PollAsync(Interval, token);
-            var ready = goal.FindRestarted(view).ToList();
-            foreach (var pod in ready.Where(pod => restarted.Add(pod.Name)))
+            foreach (var pod in goal.FindRestarted(view).Where(pod => restarted.Add(pod.Name)))
             {
                 report($"{pod.Name} is ready again ({restarted.Count}/{goal.Pods.Count}).");
                 lastRestart = poller.Elapsed;
                 poller.QuietFor = lastRestart + StallTimeout;
             }
 
-            // A pod that was recreated for another reason, such as a drain, may still be due for the rolling update.
-            if (ready.Count == goal.Pods.Count && (!goal.IsRolling || RolloutState.Of(view).Reason is null))
+            if (goal.IsReached(view))
             {
-                return $"Restarted {Plural.Of(ready.Count, "pod")} in {poller.Elapsed.TotalSeconds:0} s.";
+                return $"Restarted {Plural.Of(goal.Pods.Count, "pod")} in {poller.Elapsed.TotalSeconds:0} s.";
             }
 
-            var stall = FindStall(view);
+            var stall = goal.FindStall(view);
             lastUnstalled = stall is null ? poller.Elapsed : lastUnstalled;
             if (poller.Elapsed - lastUnstalled > StallTimeout)
             {
@@ -124,14 +120,5 @@ sealed class RestartRun(
         }
 
         throw new UserErrorException($"no pod has become ready for {PodTimeout.TotalMinutes} minutes");
-    }
-
-    /// <summary>Returns why the operator needs the user. A refusal does not count while other work goes on.</summary>
-    static string? FindStall(ClusterView view)
-    {
-        var active = view.Observation.Cluster.Status?.Conditions.Where(one => one.Status == "True").ToList() ?? [];
-        return view.Spec.Paused ? "spec.paused is true"
-            : active.Exists(one => one.Type == Conditions.Reconciling) ? null
-            : active.Find(one => one.Type == Conditions.Stalled)?.Message;
     }
 }

@@ -57,7 +57,7 @@ sealed class RestoreCommand
         new("--dry-run") { Description = "Only count what would be added, changed and deleted" };
 
     readonly Option<bool> _yes =
-        new("--yes") { Description = "Approve Exact, unless it deletes more keys than its source has" };
+        new("--yes") { Description = "Skip the countdown; approve Exact, unless it deletes more than its source has" };
 
     readonly Option<string> _output = JsonOutput.NewOption();
 

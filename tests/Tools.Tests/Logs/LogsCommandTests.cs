@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
+using Slotwise.EndToEnd.Machine;
 
 namespace Slotwise.Tools.Tests.Logs;
 
@@ -33,6 +34,8 @@ public sealed class LogsCommandTests
         ["slotwise-1"] = Line(3, Json("orders", "default")) + Line(7, Json("carts", "default"))
             + Line(8, Json("orders", "other")) + Line(9, """{"level":"information","message":"leading"}"""),
     };
+
+    volatile string? _exited;
 
     [Fact]
     public async Task It_merges_servers_Jobs_and_the_operators_lines_about_the_cluster_by_time()
@@ -149,6 +152,31 @@ public sealed class LogsCommandTests
         Assert.Equal("Missing: pod orders-0-1 does not exist\n", result.Errors);
     }
 
+    [Fact]
+    public async Task Following_prints_the_last_lines_of_a_Job_that_ends_between_two_reads()
+    {
+        await using var api = await StartAsync();
+        api.Answer = context =>
+        {
+            var answer = AnswerAsync(context);
+            if (context.Request.Path.Value!.EndsWith("/backup-1/log", StringComparison.Ordinal))
+            {
+                _logs["backup-1"] = Line(4, "uploaded") + Line(11, "done");
+                _exited = "backup-1";
+            }
+
+            return answer;
+        };
+
+        // The command exits at the first line that it writes after grep has exited.
+        api.OnRequest = _ => _logs["orders-0-0"] = $"{DateTime.UtcNow.AddYears(100):O} more\n";
+        var line = $"'{SlotwiseProcess.Program}' logs orders -f --kubeconfig '{api.Kubeconfig}' | grep -m 1 done";
+        var result = await Command.RunAsync("timeout", ["60", "sh", "-c", line]);
+
+        Assert.Equal(0, result.ExitCode);
+        Assert.Equal(("2027-01-12T09:41:11.123Z backup-1   done", ""), (result.Output.Trim(), result.Errors));
+    }
+
     static string Line(int second, string text) => $"2027-01-12T09:41:{second:00}.123456789Z {text}\n";
 
     static string Json(string name, string ns) =>
@@ -157,13 +185,13 @@ public sealed class LogsCommandTests
     static Task<SlotwiseResult> RunAsync(ApiServer api, params string[] options) =>
         SlotwiseProcess.RunAsync(["logs", "orders", "--kubeconfig", api.Kubeconfig, .. options]);
 
-    static JsonNode Pod(string name, string selector, int restarts) => JsonNode.Parse($$"""
+    JsonNode Pod(string name, string selector, int restarts) => JsonNode.Parse($$"""
         {"metadata": {"name": "{{name}}", "uid": "{{name}}",
                       "namespace": "{{(selector == Operators ? "system" : "default")}}"},
-         "spec": {"nodeName": "node-1", "containers": [{"name": "redis", "args": ["run"]}]},
+         "spec": {"nodeName": "node-1", "containers": [{"name": "proxy"}, {"name": "redis", "args": ["run"]}]},
          "status": {"phase": "Running",
                     "containerStatuses": [{"name": "redis", "restartCount": {{restarts}},
-                                           "state": {"running": {} } }]} }
+                                           "state": {"{{(name == _exited ? "terminated" : "running")}}": {} } }]} }
         """)!;
 
     async Task<ApiServer> StartAsync()

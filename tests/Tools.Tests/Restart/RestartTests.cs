@@ -1,3 +1,6 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Tools.Doctor.Diagnosis;
 using Slotwise.Tools.Restart;
@@ -51,6 +54,49 @@ public sealed class RestartTests
         var warning = Assert.Single(RestartGoal.Of(view, null).FindWarnings(view, NoFacts));
 
         Assert.StartsWith("no replica can take over from orders-0-0, orders-1-0, orders-2-0", warning);
+    }
+
+    [Theory]
+    [InlineData("aof_rewrite_in_progress", "1")]
+    [InlineData("aof_last_bgrewrite_status", "err")]
+    [InlineData("aof_last_write_status", "err")]
+    public void The_only_copy_is_not_evicted_while_its_file_may_be_incomplete(string field, string value)
+    {
+        var given = Given.Cluster(3, 0, "1Gi").Servers(server => server.Info["aof_enabled"] = "1");
+        Assert.Null(Refusal(given, "orders-1-0"));
+
+        given.Server("orders-1-0", server => server.Info[field] = value);
+
+        Assert.Contains("the only copy", Refusal(given, "orders-1-0"));
+    }
+
+    [Fact]
+    public void A_refused_update_is_a_stall_but_a_refusal_beside_a_wait_is_none()
+    {
+        var goal = RestartGoal.Of(Given.Cluster(3).Build(), null);
+        var updating = Given.Cluster(3).Wants(spec => spec with { Image = "redis:7.2" }).Build();
+        var held = Given.Cluster(3).Wants(spec => spec with { Update = new() { Paused = true } }).Build();
+        var wait = new Wait("Synchronizing", "orders-1-1 copies its master", TimeSpan.FromSeconds(1));
+
+        Assert.Equal("no memory for a fork", goal.FindStall(Refused()));
+        Assert.Null(goal.FindStall(Refused(wait)));
+        Assert.Equal("spec.update.paused is true", goal.FindStall(held));
+
+        ClusterView Refused(params Wait[] waits)
+        {
+            var status = StatusBuilder.Build(updating, new([], waits, [new("Refused", "no memory for a fork")]), []);
+            Assert.Contains(status.Conditions, one => one is { Type: "Reconciling", Status: "True" });
+            return new(updating.Observation.WithResource(updating.Observation.Cluster with { Status = status }));
+        }
+    }
+
+    [Fact]
+    public void A_rolling_restart_is_not_complete_while_a_pod_is_unready_that_was_absent_at_its_start()
+    {
+        var goal = RestartGoal.Of(Given.Cluster(3).Build(), null) with { Pods = [] };
+
+        Assert.False(goal.IsReached(Given.Cluster(3).Silent("orders-1-1").Build()));
+        Assert.True(goal.IsReached(Given.Cluster(3).Build()));
     }
 
     [Fact]

@@ -84,6 +84,35 @@ public sealed class GeneratedPasswordTests
     }
 
     [Fact]
+    public void The_Secret_stays_until_the_password_that_replaces_it_has_taken_over()
+    {
+        var world = Formed();
+        var first = Read(world, Secret)!;
+
+        var changed = Cart with { GeneratePassword = null, PasswordSecrets = [new() { Name = "given" }] };
+        world.Change(spec => spec with { Users = [changed] });
+        world.Run(120);
+        Assert.Equal(("PasswordMissing", first), (world.Condition("Stalled").Reason, Read(world, Secret)));
+        Assert.True(IsAccepted(world, first));
+
+        CreateSecret(world, "given");
+        world.RunUntil(() => Read(world, Secret) is null && !IsAccepted(world, first), within: 180);
+    }
+
+    [Fact]
+    public void A_restored_Secret_is_adopted_with_its_password()
+    {
+        var world = Formed();
+        var first = Read(world, Secret)!;
+
+        world.Patch<V1Secret>(Secret, """{"metadata": {"ownerReferences": null}}""");
+        world.Run(120);
+
+        Assert.Equal((first, first), (Read(world, Secret), Read(world, Binding)));
+        Assert.Single(world.Caches.Secrets.Get(new("default", Secret))!.Metadata.OwnerReferences!);
+    }
+
+    [Fact]
     public void A_password_made_by_hand_stays_valid_beside_the_generated_one()
     {
         var world = ClusterCase.Formed(1, 1, spec => spec with { Auth = new() { GracePeriod = "0s" } });
