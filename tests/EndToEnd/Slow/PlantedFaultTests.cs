@@ -112,8 +112,8 @@ public sealed class PlantedFaultTests(KubernetesFixture kubernetes) : SlowTest(k
         await RunAsync(await FindRemedyAsync("(stalled) does not read"));
         Assert.DoesNotContain("name=stalled", await Cluster.AskAsync(_master, "CLIENT", "LIST"));
 
-        // The server disconnects this one before anybody can see it.
-        var questions = Enumerable.Repeat($"HGETALL \"{LargeKey}\"", 4);
+        // These replies exceed the pod's memory, so the server disconnects this client before anybody can see it.
+        var questions = Enumerable.Repeat($"HGETALL \"{LargeKey}\"", 50);
         var own = ClientOwners.HostOf($"{stalled.Client.LocalEndPoint}");
         using var greedy = Open(string.Join("\r\n", questions));
         Assert.Contains("Evicting client", await RunAsync(await FindRemedyAsync($"client {own} ", "did not read")));
