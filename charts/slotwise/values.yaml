@@ -1,48 +1,48 @@
 image:
-  # Where the operator's image is.
+  # The repository of the operator's image.
   repository: slotwise/slotwise
-  # Empty means the chart's appVersion. Quote it: 1.0 without quotes is a number.
+  # The image tag. Defaults to the chart's appVersion. Quote it: YAML reads an unquoted 1.0 as a number.
   tag: ""
-  # Such as sha256:0123... If set, it decides which image runs, whatever the tag says.
+  # The image digest, such as sha256:0123... If set, it takes precedence over the tag.
   digest: ""
-  # Always, IfNotPresent or Never.
+  # The image pull policy: Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
 
-# Secrets of the release's namespace with which the image is pulled, such as [{name: registry}].
+# Image pull Secrets in the release's namespace, such as [{name: registry}].
 imagePullSecrets: []
 
-# Operator pods, 0 to 5. They elect a leader: one works, the others stand by. Use 2 in production.
+# The number of operator pods, 0 to 5. The elected leader is active, and the others stand by. Use 2 in production.
 replicas: 1
 
 podDisruptionBudget:
-  # Whether the operator's pods have a disruption budget. There is none with fewer than 2 replicas.
+  # Whether to create a PodDisruptionBudget for the operator. None is created with fewer than 2 replicas.
   enabled: true
-  # How many of them a drain may take at once: a number, or a percentage such as 50%.
+  # How many operator pods a drain may evict at once: a number, or a percentage such as 50%.
   maxUnavailable: 1
 
-# The namespaces whose RedisClusters are managed, each with a Role of its own. None means all, with a ClusterRole.
+# The namespaces to watch for RedisClusters, each with its own Role. Empty means all namespaces, with a ClusterRole.
 namespaces: []
 
-# Whether the operator may ask by a dry run if a new pod will be admitted. That needs the RBAC permission to create pods.
+# Whether the operator checks with a dry run that a new pod would be admitted. Needs the RBAC permission to create pods.
 admissionCheck: true
 
 crds:
-  # Whether a hook upgrades outdated CRDs. If false, apply the CRDs yourself.
+  # Whether a Helm hook upgrades outdated CRDs. If false, apply the CRDs yourself.
   upgrade: true
 
 metrics:
   # Whether the operator serves /metrics on port 8443, with the Service RELEASE-metrics.
   enabled: true
-  # Whether a scraper needs HTTPS and a token that may get /metrics. If false, everybody reads them by plain HTTP.
+  # Whether scraping requires HTTPS and a token authorized to get /metrics. If false, anyone can scrape over plain HTTP.
   authentication: true
 
-# trace, debug, information, warning or error. Empty means information.
+# The log level: trace, debug, information, warning or error. Defaults to information.
 logLevel: ""
 
-# Environment variables of the operator, as in a container.
+# Environment variables for the operator, in the format of a container's env.
 env: []
 
-# CPU and memory of each operator pod.
+# CPU and memory requests and limits of each operator pod.
 resources:
   requests:
     cpu: 50m
@@ -53,10 +53,10 @@ resources:
 # Labels that a node must have to run the operator.
 nodeSelector: {}
 
-# Taints that the operator's pods tolerate. They leave a lost node early, unless you tolerate its taints here.
+# Tolerations of the operator's pods. Unless overridden here, not-ready is tolerated for 30s and unreachable for 0s.
 tolerations: []
 
-# Affinity of the operator's pods to nodes and to other pods. Without podAntiAffinity, they prefer to run apart.
+# Affinity rules of the operator's pods. Without podAntiAffinity, the pods prefer different nodes and zones.
 affinity: {}
 
 # How the operator's pods spread over nodes or zones.
@@ -79,41 +79,41 @@ securityContext:
     drop:
       - ALL
 
-# More labels for every object of the release, its pods included.
+# Additional labels for every object of the release, including its pods.
 commonLabels: {}
 
-# More labels for the operator's pods.
+# Additional labels for the operator's pods.
 podLabels: {}
 
 # Annotations of the operator's pods.
 podAnnotations: {}
 
 monitoring:
-  # Whether a ServiceMonitor scrapes the operator: true, false, or auto, which means where its CRD exists.
+  # Whether to create a ServiceMonitor for the operator: true, false, or auto (if its CRD is installed).
   serviceMonitor: auto
-  # Whether a PodMonitor scrapes the servers of clusters with spec.metrics: true, false or auto.
+  # Whether to create a PodMonitor for the Redis pods of clusters with spec.metrics: true, false or auto.
   podMonitor: auto
-  # Whether a PrometheusRule holds the alerts: true, false or auto.
+  # Whether to create a PrometheusRule with the alerts: true, false or auto.
   prometheusRule: auto
-  # Whether ConfigMaps hold the Grafana dashboards: true, false, or auto, which means where the ServiceMonitor's CRD exists.
+  # Whether to create ConfigMaps with Grafana dashboards: true, false, or auto (if the ServiceMonitor CRD is installed).
   dashboards: auto
-  # Whether to suit OpenShift's monitoring for user projects: true, false, or auto, which means on OpenShift.
+  # Whether to adapt to OpenShift's monitoring for user projects: true, false, or auto (if running on OpenShift).
   openShift: auto
-  # The namespaces whose exporters are scraped. None means the value namespaces. OpenShift needs one of the two.
+  # The namespaces whose exporters are scraped. Defaults to the top-level namespaces. On OpenShift, set one of the two.
   exporterNamespaces: []
-  # More labels for the monitors and the rules, by which your Prometheus selects them.
+  # Additional labels for the monitors and the PrometheusRule, so that your Prometheus selects them.
   labels: {}
-  # How often the monitors scrape: 1s to 59s, or 1m. The alerts need a sample every minute.
+  # The scrape interval: 1s to 59s, or 1m. The alerts need a sample every minute.
   interval: 30s
-  # Whether the Secret RELEASE-scraper, with a token that may only read metrics, exists even without the ServiceMonitor.
+  # Whether to create the Secret RELEASE-scraper even without the ServiceMonitor. Its token can only read metrics.
   scraperToken: false
   # Names of alerts to leave out of the PrometheusRule.
   disabledAlerts: []
-  # Where your people read docs/operations.md. The alerts link to its headings.
+  # The URL at which your team can read docs/operations.md. The alerts link to its headings.
   runbookUrl: ""
-  # The namespace of the dashboards' ConfigMaps. Empty means the release's.
+  # The namespace of the dashboard ConfigMaps. Defaults to the release's namespace.
   dashboardNamespace: ""
-  # The labels by which Grafana's sidecar finds dashboards. None means grafana_dashboard=1.
+  # The labels that Grafana's sidecar uses to discover dashboards. Defaults to grafana_dashboard=1.
   dashboardLabels: {}
   # Annotations of the dashboards' ConfigMaps, such as the sidecar's folder.
   dashboardAnnotations: {}

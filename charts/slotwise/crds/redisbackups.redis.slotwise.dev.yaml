@@ -46,7 +46,7 @@ spec:
       jsonPath: .metadata.creationTimestamp
     schema:
       openAPIV3Schema:
-        description: One backup of a RedisCluster, into the store of its spec.backup. Apply it to have the backup made. Deleting it deletes no file.
+        description: One backup of a RedisCluster, written to its spec.backup.store. Create the resource to start the backup. Deleting the resource deletes no files.
         type: object
         properties:
           apiVersion:
@@ -62,25 +62,25 @@ spec:
             type: object
             properties:
               cluster:
-                description: A RedisCluster in this namespace.
+                description: The name of the RedisCluster to back up, in this namespace.
                 type: string
                 minLength: 1
                 maxLength: 40
               pinned:
-                description: Whether spec.backup.keep neither counts nor deletes this backup. It can be changed at any time. Deleting the resource does not end a pin that a backup has recorded in the store.
+                description: 'Whether the backup is exempt from retention: spec.backup.keep neither counts nor deletes it. You can change this at any time. Once the pin is recorded in the store, deleting the resource does not remove it.'
                 type: boolean
             required:
             - cluster
           status:
-            description: How the backup went.
+            description: The progress and result of the backup.
             type: object
             properties:
               observedGeneration:
-                description: The metadata.generation that this status is about.
+                description: The metadata.generation that this status reflects.
                 type: integer
                 format: int64
               conditions:
-                description: Ready, Reconciling and Stalled, as kstatus has them.
+                description: The conditions Ready, Reconciling and Stalled, which follow the kstatus conventions.
                 type: array
                 items:
                   description: A condition as kstatus and kubectl wait read it.
@@ -113,30 +113,30 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
               state:
-                description: Pending, Running, Completed, Failed, or Expired once Slotwise has deleted the files.
+                description: 'The state of the backup: Pending, Running, Completed, Failed, or Expired once Slotwise has deleted the files.'
                 type: string
               id:
-                description: The backup's folder in the store.
+                description: The backup's id, which is the name of its folder in the store.
                 type: string
               takenAt:
-                description: The moment that the backup holds.
+                description: The point in time that the backup captures.
                 type: string
                 format: date-time
               consistent:
-                description: Whether all shards are of one moment. If not, the condition Ready says why.
+                description: Whether all shards were captured at the same point in time. If not, the Ready condition says why.
                 type: boolean
               verified:
-                description: Records if every record was read back. Checksums for a format that Slotwise cannot parse.
+                description: 'How the backup was verified: Records if every record was read back, or Checksums if Slotwise cannot parse the format.'
                 type: string
               keys:
-                description: The number of keys.
+                description: The number of keys in the backup.
                 type: integer
                 format: int64
               size:
                 description: The size in the store, such as 1.5 GiB.
                 type: string
               duration:
-                description: How long the copy and the reading back took, such as 12s.
+                description: How long it took to write and verify the backup, such as 12s.
                 type: string
             default:
               observedGeneration: -1

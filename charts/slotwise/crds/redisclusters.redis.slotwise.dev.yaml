@@ -53,7 +53,7 @@ spec:
       jsonPath: .metadata.creationTimestamp
     schema:
       openAPIV3Schema:
-        description: 'A Redis Cluster: shards of one master and its replicas, which share the 16384 hash slots. Apply it to have the cluster made, change it to have the cluster changed without losing a key, delete it to have the cluster deleted.'
+        description: A Redis Cluster whose 16384 hash slots are divided among shards, each with one master and its replicas. The operator creates the cluster, applies changes without losing keys, and deletes it when this resource is deleted.
         type: object
         properties:
           apiVersion:
@@ -65,46 +65,46 @@ spec:
           metadata:
             type: object
           spec:
-            description: What the cluster shall be. Every field may be changed at any time unless it says otherwise.
+            description: The desired state of the cluster. Every field may be changed at any time unless it says otherwise.
             type: object
             properties:
               shards:
-                description: Number of shards, 1 to 500; the scale subresource sets it. More shards are added and filled, fewer are emptied and removed from the highest index down, without losing a key. With 1 or 2 shards there is no majority of masters to vote when one fails, see recovery.quorumLoss. shards x (1 + replicasPerShard) must not exceed 1000, the size up to which the gossip of Redis Cluster is sound.
+                description: "Number of shards, 1 to 500; the scale subresource sets it. Scaling out moves slots to the new shards. Scaling in drains and removes shards from the highest index down. No key is lost. With 1 or 2 shards, a master's failure leaves no majority for an election: see recovery.quorumLoss. shards x (1 + replicasPerShard) must not exceed 1000, the limit for Redis Cluster's gossip."
                 type: integer
                 format: int32
                 minimum: 1
                 maximum: 500
               autoscaling:
-                description: Lets the operator choose the number of shards; shards is then only the number to begin with. It needs a memory limit. When this field is removed, the shards stay until shards is changed.
+                description: Lets the operator scale the number of shards; shards is then only the initial number. It needs a memory limit. If you remove this field, the cluster keeps its size until you change shards.
                 type: object
                 properties:
                   minShards:
-                    description: The fewest shards, 1 to 500.
+                    description: Minimum number of shards, 1 to 500.
                     type: integer
                     format: int32
                     minimum: 1
                     maximum: 500
                   maxShards:
-                    description: The most shards, 1 to 500.
+                    description: Maximum number of shards, 1 to 500.
                     type: integer
                     format: int32
                     minimum: 1
                     maximum: 500
                   targetMemoryPercent:
-                    description: The memory of a master above which the cluster grows, in percent of the memory limit, 10 to 90. It has to be below maxMemoryPercent. By default, 70 % of maxmemory. Keys that may be evicted make no cluster grow.
+                    description: The memory usage of a master above which shards are added, in percent of the memory limit, 10 to 90. Must be below maxMemoryPercent. Defaults to 70 % of maxmemory. Evictable keys do not trigger a scale-out.
                     type: integer
                     format: int32
                     minimum: 10
                     maximum: 90
                   targetCpuPercent:
-                    description: The mean processor time of the masters above which the cluster grows, 10 to 90, in percent of one core or of a lower processor limit.
+                    description: The masters' mean CPU usage above which shards are added, 10 to 90, in percent of one core, or of the CPU limit if that is lower.
                     type: integer
                     format: int32
                     minimum: 10
                     maximum: 90
                     default: 70
                   shrinkAfterSeconds:
-                    description: How long a shard has to be needless before it is removed, 15 to 7200.
+                    description: How long one fewer shard must have been enough before a shard is removed, 15 to 7200 seconds.
                     type: integer
                     format: int32
                     minimum: 15
@@ -114,26 +114,26 @@ spec:
                 - minShards
                 - maxShards
               replicasPerShard:
-                description: Number of replicas of each master, 0 to 5. With 0, a pod that ends takes its slots away until it is back, and without storage the keys in them are lost.
+                description: Number of replicas of each master, 0 to 5. With 0, a shard's slots are unavailable while its pod is down, and without storage their keys are lost.
                 type: integer
                 format: int32
                 minimum: 0
                 maximum: 5
                 default: 1
               image:
-                description: "The server's image, such as docker.io/library/redis:7.2: Redis 7.0 to 8.x or Valkey 7.2 to 9. It has no default, because a default that moved on with the operator would restart every cluster that relied on it. A change replaces the pods one shard at a time, replicas first, each master after it handed over."
+                description: 'The server image, such as docker.io/library/redis:7.2: Redis 7.0 to 8.x or Valkey 7.2 to 9. There is no default, so that an operator upgrade cannot change it and restart clusters. A change replaces the pods one shard at a time: replicas first, then the master after a handover.'
                 type: string
                 minLength: 1
                 maxLength: 1024
               imagePullPolicy:
-                description: 'When the image is pulled. By default Kubernetes decides: Always for the tag latest, else IfNotPresent.'
+                description: 'The image pull policy. By default, Kubernetes decides: Always for the tag latest, otherwise IfNotPresent.'
                 type: string
                 enum:
                 - Always
                 - IfNotPresent
                 - Never
               imagePullSecrets:
-                description: Secrets of the namespace with which the image is pulled.
+                description: Secrets in this namespace for pulling the image.
                 type: array
                 items:
                   description: Names a Secret of the same namespace.
@@ -151,7 +151,7 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
               resources:
-                description: 'CPU and memory of each server. Set a memory limit: maxmemory is derived from it, and without one a server may grow until it is OOM-killed. A change resizes the running pods where Kubernetes can do that, and else replaces them.'
+                description: 'CPU and memory of each server. Set a memory limit: maxmemory is derived from it, and without one a server may grow until it is OOM-killed. A change resizes the pods in place if Kubernetes can, and otherwise replaces them.'
                 type: object
                 properties:
                   limits:
@@ -189,15 +189,15 @@ spec:
                         - []
                         - {}
               paused:
-                description: While true the cluster is observed and reported on, and nothing is changed, not even to repair it.
+                description: Pauses reconciliation. The operator still reports status, but changes nothing, not even to repair the cluster.
                 type: boolean
                 default: false
               storage:
-                description: 'A volume for every server. Without it the servers are ephemeral: keys live in memory and in the replicas alone. Adding it later replaces the pods, replicas first. It cannot be removed once every server has a volume.'
+                description: 'A PVC for every server. Without it, the servers are ephemeral: keys exist only in the memory of masters and replicas. Adding it later replaces the pods, replicas first. It cannot be removed once every server has a volume.'
                 type: object
                 properties:
                   size:
-                    description: Size of each volume, such as 10Gi. Volumes grow in place where their class allows it. A smaller size gives each server a new volume, replicas first. An append-only file takes up to three times the memory limit while it is rewritten.
+                    description: Size of each volume, such as 10Gi. Volumes are expanded in place if their storage class allows it. A smaller size gives each server a new volume, replicas first. An append-only file takes up to three times the memory limit while it is rewritten.
                     x-kubernetes-int-or-string: true
                     anyOf:
                     - type: integer
@@ -210,7 +210,7 @@ spec:
                     - rule: type(self) == int || self.matches(r'^([0-9]*[1-9][0-9]*(\.[0-9]*)?|[0-9]*\.[0-9]*[1-9][0-9]*)([kMGTPE]|[KMGTPE]i|[eE][0-9]{1,2})?$')
                       message: "must be a size above zero in Kubernetes' units, such as 500Mi: write 2Gi, not 2GB"
                   maxSize:
-                    description: With this field, all volumes grow by half whenever one of them is 80 % full, up to this size. The storage class has to allow that.
+                    description: The size limit for automatic volume expansion. If set, all volumes grow by half whenever one is 80 % full. The storage class must allow expansion.
                     x-kubernetes-int-or-string: true
                     anyOf:
                     - type: integer
@@ -223,19 +223,19 @@ spec:
                     - rule: type(self) == int || self.matches(r'^([0-9]*[1-9][0-9]*(\.[0-9]*)?|[0-9]*\.[0-9]*[1-9][0-9]*)([kMGTPE]|[KMGTPE]i|[eE][0-9]{1,2})?$')
                       message: "must be a size above zero in Kubernetes' units, such as 500Mi: write 2Gi, not 2GB"
                   storageClassName:
-                    description: The storage class, or the default one of the Kubernetes cluster. An empty text asks for none, hence for volumes that were made by hand. A change gives each server a new volume, replicas first.
+                    description: The storage class. If unset, Kubernetes uses its default class. An empty string requests no class, for manually provisioned volumes. A change gives each server a new volume, replicas first.
                     type: string
                     minLength: 0
                     maxLength: 253
                   whenDeleted:
-                    description: Whether the volumes are kept or deleted when the RedisCluster is deleted. A new one of the same name, with at least as many shards, takes kept volumes and their keys over.
+                    description: Whether the PVCs are retained or deleted when the RedisCluster is deleted. A new RedisCluster with the same name and at least as many shards adopts retained PVCs and their keys.
                     type: string
                     enum:
                     - Retain
                     - Delete
                     default: Retain
                   whenScaled:
-                    description: Whether the volumes of shards and replicas that are removed from now on are kept or deleted. A removed shard's volumes hold no keys, as it was emptied before; those of a removed replica hold copies.
+                    description: Whether the PVCs of removed shards and replicas are retained or deleted. Applies to future removals only. A removed shard was drained, so its PVCs hold no keys; a removed replica's PVC holds a copy.
                     type: string
                     enum:
                     - Retain
@@ -244,7 +244,7 @@ spec:
                 required:
                 - size
               config:
-                description: "Settings of redis.conf, such as maxmemory-policy: allkeys-lru. What the server can change while it runs is changed live on every server and read back, the rest by replacing pods. Settings that the operator owns are refused: addresses and ports, the cluster's own files, users, TLS, replication, modules. Values are written as in redis.conf; true is yes and false is no, and quotes within the quotes of YAML do not belong to a value."
+                description: "redis.conf directives, such as maxmemory-policy: allkeys-lru. Those that can change at runtime are applied live on every server and verified; the others replace the pods. Directives that the operator manages are rejected: addresses and ports, the cluster's own files, users, TLS, replication, modules. Write values as in redis.conf; true means yes, false means no, and quotes inside YAML's quotes are not part of the value."
                 type: object
                 x-kubernetes-validations:
                 - rule: '!(has(self.rename__dash__command))'
@@ -931,11 +931,11 @@ spec:
                 type: object
                 properties:
                   fromImage:
-                    description: 'Loads the modules that the image brings, as its entrypoint would: those in /usr/local/lib/redis/modules (redis:8) and /usr/lib/valkey (valkey-bundle).'
+                    description: 'Loads the modules bundled with the image, as its entrypoint would: those in /usr/local/lib/redis/modules (redis:8) and /usr/lib/valkey (valkey-bundle).'
                     type: boolean
                     default: false
                   load:
-                    description: Modules to load, in this order and after those of the image. An entry replaces the image's module with the same file name, and so gives that module arguments.
+                    description: "Modules to load, in this order, after those of the image. An entry replaces the image's module with the same file name: use this to pass it arguments."
                     type: array
                     items:
                       description: A module with its arguments.
@@ -947,14 +947,14 @@ spec:
                           minLength: 1
                           maxLength: 200
                         args:
-                          description: "The module's arguments, one word each: without spaces, quotes, backslashes and $. Everybody who may read pods can read them."
+                          description: The module's arguments, one word each, without spaces, quotes, backslashes or $. Anyone who can read pods can see them.
                           type: array
                           items:
                             type: string
                           maxItems: 32
                           x-kubernetes-list-type: atomic
                         dataTypes:
-                          description: What TYPE answers for the module's keys. Such keys then do not keep another module from being removed. The modules of the official images need no entry.
+                          description: The module's key types, as TYPE returns them. Keys of these types do not block the removal of another module. The modules of the official images need no entry.
                           type: array
                           items:
                             type: string
@@ -965,13 +965,13 @@ spec:
                     maxItems: 16
                     x-kubernetes-list-type: atomic
               maxMemoryPercent:
-                description: maxmemory as a share of the memory limit, in percent, 1 to 95. Default 75, or 60 with storage, because a fork that writes to disk copies the pages that change meanwhile. Without effect where there is no memory limit.
+                description: maxmemory in percent of the memory limit, 1 to 95. Defaults to 75, or to 60 with storage, because a fork that writes to disk needs headroom for copy-on-write. Has no effect without a memory limit.
                 type: integer
                 format: int32
                 minimum: 1
                 maximum: 95
               terminationGracePeriodSeconds:
-                description: Seconds that a server has to hand over, pass on its last writes and save before it is killed, 45 to 3600. A master whose next replica is still copying uses all but 25 of them. A change replaces the pods.
+                description: Seconds that a terminating server has to hand over, replicate its last writes and save before it is killed, 45 to 3600. A master whose successor is still syncing waits for up to this time minus 25 s. A change replaces the pods.
                 type: integer
                 format: int64
                 minimum: 45
@@ -1012,7 +1012,7 @@ spec:
                           format: int64
                     maxItems: 64
                   affinity:
-                    description: Affinity and anti-affinity to nodes and pods, beside what the fields hosts and zones ask for.
+                    description: Node and pod affinity and anti-affinity, in addition to the rules from hosts and zones.
                     type: object
                     properties:
                       nodeAffinity:
@@ -1471,7 +1471,7 @@ spec:
                               - weight
                               - podAffinityTerm
                   topologySpreadConstraints:
-                    description: Topology spread constraints, beside what the fields hosts and zones ask for.
+                    description: Topology spread constraints, in addition to the rules from hosts and zones.
                     type: array
                     items:
                       description: How evenly pods are spread over places.
@@ -1543,7 +1543,7 @@ spec:
                     minLength: 0
                     maxLength: 253
                   hosts:
-                    description: 'Whether pods of one shard are kept on different nodes: if possible, always (a pod waits until a node is free), or not.'
+                    description: "Whether a shard's pods run on different nodes: Preferred (if possible), Required (a pod stays Pending until a node is free) or None."
                     type: string
                     enum:
                     - Preferred
@@ -1551,7 +1551,7 @@ spec:
                     - None
                     default: Preferred
                   zones:
-                    description: 'Whether pods of one shard are kept in different zones: if possible, always (a pod waits until a zone is free), or not. Unless this is None or you give a spread constraint for zones, all pods prefer the emptiest zone.'
+                    description: "Whether a shard's pods run in different zones: Preferred (if possible), Required (a pod stays Pending until a zone is free) or None. Unless this is None or you set a spread constraint for zones, all pods prefer the emptiest zone."
                     type: string
                     enum:
                     - Preferred
@@ -1559,21 +1559,21 @@ spec:
                     - None
                     default: Preferred
                   respread:
-                    description: Whether the cluster is spread again when nothing else is to be done. Masters that share a node or a zone hand over. If that cannot make the cluster survive the loss of any node or zone, replicas move.
+                    description: Whether the operator spreads masters across nodes and zones again when it has no other work. Masters that share a node or a zone hand over to replicas. If the cluster still could not survive the loss of any one node or zone, replicas are rescheduled.
                     type: boolean
                     default: true
               podTemplate:
-                description: 'Merged into the template of every pod, lists by name: labels, annotations, sidecar containers, volumes. The container redis may add env and volumeMounts only. hostNetwork, hostPID, hostIPC, privileged containers and the like are refused. A change replaces the pods. The NetworkPolicy of the cluster blocks the ports of sidecars: one of your own that selects the label slotwise.dev/cluster opens them.'
+                description: "Additions to the template of every pod: labels, annotations, sidecar containers, volumes. Lists are merged by name. The container redis may add only env and volumeMounts. hostNetwork, hostPID, hostIPC, privileged containers and the like are rejected. A change replaces the pods. The cluster's NetworkPolicy blocks sidecar ports: to open them, add your own policy that selects the label slotwise.dev/cluster."
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               commonLabels:
-                description: Labels for every object that is made for this cluster. A change replaces the pods.
+                description: Labels for every object created for this cluster. A change replaces the pods.
                 type: object
                 additionalProperties:
                   type: string
                 maxProperties: 32
               commonAnnotations:
-                description: Annotations for every object that is made for this cluster. A change replaces the pods.
+                description: Annotations for every object created for this cluster. A change replaces the pods.
                 type: object
                 additionalProperties:
                   type: string
@@ -1583,82 +1583,82 @@ spec:
                 type: object
                 properties:
                   mode:
-                    description: 'Auto moves slots whenever shards differ by more than the tolerance. Manual only empties shards that are to be removed: what else would be moved is shown in the condition Balanced, and moved once the annotation slotwise.dev/approve-rebalance names that plan.'
+                    description: Whether rebalancing needs approval. Auto moves slots whenever shards differ by more than the tolerance. Manual only drains shards that are being removed. It shows other moves in the condition Balanced, and runs them once the annotation slotwise.dev/approve-rebalance has that plan's id.
                     type: string
                     enum:
                     - Auto
                     - Manual
                     default: Auto
                   by:
-                    description: 'What the shards get equal parts of: the number of Slots, which is the default, their Memory, or their Load. Memory and Load move slots when a shard stays more than 10 % from the mean. Load needs Valkey 8 or Redis 8.2.'
+                    description: 'What is balanced across shards: the number of Slots (the default), Memory or Load. Memory and Load move slots when a shard stays more than 10 % from the mean. Load needs Valkey 8 or Redis 8.2.'
                     type: string
                     enum:
                     - Slots
                     - Memory
                     - Load
                   maxParallelMoves:
-                    description: Moves that run at a time, each from another shard, 1 to 50. More is faster and takes more of the servers' time.
+                    description: Maximum number of concurrent slot migrations, each from a different shard, 1 to 50. More is faster, but puts more load on the servers.
                     type: integer
                     format: int32
                     minimum: 1
                     maximum: 50
                     default: 4
                   tolerancePercent:
-                    description: How far the slots of a shard may be from the mean before any are moved, in percent of the mean, 0 to 50. Once some move, all shards get their exact share; an empty shard is always filled. It applies only to a balance by Slots.
+                    description: How far a shard's slot count may deviate from the mean before a rebalance starts, in percent of the mean, 0 to 50. A rebalance gives every shard its exact share. An empty shard is always filled. Applies only to balancing by Slots.
                     type: integer
                     format: int32
                     minimum: 0
                     maximum: 50
                     default: 2
               update:
-                description: How pods are replaced.
+                description: How rolling updates replace pods.
                 type: object
                 properties:
                   maxParallelShards:
-                    description: Shards that may be disturbed at a time, 1 to 50; evictions by others count. Fewer are, where the masters left would be no majority.
+                    description: Maximum number of shards disrupted at a time, 1 to 50, including by pod evictions. The operator disrupts fewer if the remaining masters would not be a majority.
                     type: integer
                     format: int32
                     minimum: 1
                     maximum: 50
                     default: 1
                   paused:
-                    description: While true no pod is replaced; everything else goes on.
+                    description: Pauses pod replacement. The rest of reconciliation continues.
                     type: boolean
                     default: false
               recovery:
-                description: What the operator may do by itself when masters or slots are lost.
+                description: How the operator recovers from lost masters or slots.
                 type: object
                 properties:
                   quorumLoss:
-                    description: When so many masters are gone that no vote is possible. Auto promotes a replica without a vote, only once it is proven that the old master has ended, or that a lost half of four or more masters has stopped its writes; with 1 or 2 shards this is the only failover there is. Manual reports it and waits.
+                    description: What happens when too few masters are left to elect a replica. Auto promotes one without an election, but only with proof that the old master has terminated, or that a lost half of four or more masters has stopped taking writes. With 1 or 2 shards, this is the only kind of failover. Manual reports the problem and waits.
                     type: string
                     enum:
                     - Auto
                     - Manual
                     default: Auto
                   lostSlots:
-                    description: When slots are lost, because every copy of their keys is gone. Manual reports it and waits, so that the volumes may be brought back. Reassign serves the slots again, empty. Without storage nothing can be brought back, and they are served again in any case.
+                    description: What happens to slots when every copy of their keys is lost. Manual reports it and waits, so that you can recover the volumes. Reassign serves the slots again, empty. Without storage, nothing can be recovered, so the slots are always reassigned.
                     type: string
                     enum:
                     - Manual
                     - Reassign
                     default: Manual
                   nodeLoss:
-                    description: "When a master's node loses power or its network. Standard, the default, waits for cluster-node-timeout. Fast promotes a replica within 5 s, and a cut-off master stops taking writes within 3 s. The price of Fast: a master that loses its last replica refuses writes until the operator reacts. A change restarts no pod."
+                    description: How a master is replaced when its node loses power or network. Standard, the default, waits for cluster-node-timeout. Fast promotes a replica within 5 s, and a partitioned master stops taking writes within 3 s. But with Fast, a master that loses its last replica refuses writes until the operator reacts. A change restarts no pod.
                     type: string
                     enum:
                     - Standard
                     - Fast
               auth:
-                description: 'The password of clients. Without this field a cluster keeps what it has: none, unless one was set before. Set enabled to false to serve without a password again.'
+                description: 'Password authentication for clients. If unset, the cluster keeps its current setting: no password, unless one was set before. To remove the password, set enabled to false.'
                 type: object
                 properties:
                   enabled:
-                    description: Whether clients need the password. A cluster that served without one goes on doing so for gracePeriod; clients that give the user name default with the password can log in from the first moment on.
+                    description: Whether clients must authenticate. A cluster that had no password still accepts clients without one for gracePeriod. Clients that send the user name default with the password can authenticate immediately.
                     type: boolean
                     default: false
                   passwordSecret:
-                    description: Where the password is. Without it one is generated into the Secret NAME-auth, key password; delete that Secret to get another one.
+                    description: The Secret with the password. If unset, a password is generated into the Secret NAME-auth, key password; delete that Secret to rotate it.
                     type: object
                     properties:
                       name:
@@ -1675,7 +1675,7 @@ spec:
                     required:
                     - name
                   gracePeriod:
-                    description: How long old passwords, those of spec.users too, are accepted after they were replaced, such as 0s, 90s, 10m or 1h30m. Applications need that time to get the new one.
+                    description: How long a replaced password stays valid, such as 0s, 90s, 10m or 1h30m, so that applications can pick up the new one. Also applies to spec.users.
                     type: string
                     minLength: 2
                     maxLength: 16
@@ -1684,14 +1684,14 @@ spec:
                       message: 'must be whole hours, minutes and seconds, such as 90s or 1h30m: write 24h, not 1d'
                     default: 1h
               users:
-                description: Further ACL users. They are set on running servers, and corrected when somebody changes them there. A user that is taken out of the list is deleted, and its connections end.
+                description: Additional ACL users. They are applied to running servers, and manual changes there are reverted. A user that you remove from the list is deleted, and its connections are closed.
                 type: array
                 items:
                   description: An ACL user of the servers.
                   type: object
                   properties:
                     name:
-                      description: The user's name. Names that begin with slotwise- are the operator's own, and the user default is that of spec.auth.
+                      description: The user name. The prefix slotwise- is reserved for the operator, and spec.auth configures the default user.
                       type: string
                       minLength: 1
                       maxLength: 63
@@ -1699,7 +1699,7 @@ spec:
                       - rule: self.matches(r'^[a-zA-Z0-9]([a-zA-Z0-9._-]*[a-zA-Z0-9])?$')
                         message: must consist of letters and digits, with dots, underscores or hyphens only between them
                     generatePassword:
-                      description: Whether the operator generates a password for the user, into the Secret NAME-auth-USER with the keys username and password. Delete that Secret to get a new password.
+                      description: Whether the operator generates the user's password. It is stored in the Secret NAME-auth-USER, with the keys username and password. Delete that Secret to rotate the password.
                       type: boolean
                     passwordSecrets:
                       description: The Secrets with the user's passwords, all of which are valid. At least one is needed without generatePassword. When a Secret changes, the old password is accepted for auth.gracePeriod.
@@ -1727,7 +1727,7 @@ spec:
                       - name
                       - key
                     rules:
-                      description: 'What the user may do, in one line as ACL SETUSER takes it, such as "~orders:* &orders:* +@read +@write -@dangerous"; without passwords and without on and off. A server tries it first: what it refuses is changed nowhere.'
+                      description: "The user's ACL rules, on one line in ACL SETUSER syntax, such as \"~orders:* &orders:* +@read +@write -@dangerous\". Omit passwords, on and off. The rules are tested on one server first: if it rejects them, no server is changed."
                       type: string
                       minLength: 0
                       maxLength: 4096
@@ -1736,7 +1736,7 @@ spec:
                         message: 'must be one line: in YAML, write >- and not |'
                       default: ""
                     binding:
-                      description: Whether the user gets a Secret like NAME-binding, named NAME-binding-USER. It has the generated password, or else the first of passwordSecrets. If a user's name has capitals, dots or underscores, USER in the names of its Secrets has lower-case letters and hyphens instead, and ends with a hash.
+                      description: Whether the user gets a Secret like NAME-binding, named NAME-binding-USER. It has the generated password, or else the first of passwordSecrets. If the user name has capitals, dots or underscores, USER in its Secrets' names uses lower-case letters and hyphens instead, and ends with a hash.
                       type: boolean
                   required:
                   - name
@@ -1745,10 +1745,10 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
               deniedCommands:
-                description: Commands that the user default may not call, such as [FLUSHALL, KEYS], in place of rename-command. A cluster has one database, so FLUSHALL and FLUSHDB are denied together. The users of spec.users have their own rules.
+                description: Commands that the default user may not run, such as [FLUSHALL, KEYS]. Use this instead of rename-command. A cluster has one database, so FLUSHALL and FLUSHDB are denied together. The users of spec.users have their own rules.
                 type: array
                 items:
-                  description: A command that applications can do without.
+                  description: A command that can be denied to the default user.
                   type: string
                   enum:
                   - BGREWRITEAOF
@@ -1767,16 +1767,16 @@ spec:
                 maxItems: 32
                 x-kubernetes-list-type: atomic
               tls:
-                description: Encryption between servers and with clients. It can be switched on and off while the cluster is in use. Clients use port 6381 for it, and reach every server by a name that the certificate has.
+                description: TLS between servers and for clients. It can be enabled and disabled while the cluster is in use. TLS clients use port 6381, and reach each server by a hostname that the certificate covers.
                 type: object
                 properties:
                   secretName:
-                    description: A Secret of type kubernetes.io/tls with tls.crt, tls.key and ca.crt; its renewal is taken up live. The certificate has the names *.NAME-nodes.NAMESPACE.svc and NAME.NAMESPACE.svc, and may be used by servers and by clients, as the servers are both to each other.
+                    description: A kubernetes.io/tls Secret with tls.crt, tls.key and ca.crt. Renewals are reloaded live. The certificate must cover *.NAME-nodes.NAMESPACE.svc and NAME.NAMESPACE.svc, and allow both server and client authentication, because the servers connect to each other.
                     type: string
                     minLength: 1
                     maxLength: 253
                   certManager:
-                    description: 'Instead of secretName: an issuer of cert-manager. The operator creates the Certificate NAME-tls with the names of all pods and Services.'
+                    description: A cert-manager issuer, instead of secretName. The operator creates the Certificate NAME-tls with the names of all pods and Services.
                     type: object
                     properties:
                       name:
@@ -1785,7 +1785,7 @@ spec:
                         minLength: 1
                         maxLength: 253
                       kind:
-                        description: Issuer, which is one of the namespace, ClusterIssuer, or the kind of an external issuer.
+                        description: "The issuer's kind: Issuer (in this namespace), ClusterIssuer, or that of an external issuer."
                         type: string
                         minLength: 1
                         maxLength: 63
@@ -1798,7 +1798,7 @@ spec:
                     required:
                     - name
                   caSecret:
-                    description: CA certificates that are trusted beside those of ca.crt. Name them where the issuer leaves ca.crt out, or puts only an intermediate there, as with an offline root.
+                    description: CA certificates to trust in addition to ca.crt. Set this if the issuer omits ca.crt, or puts only an intermediate there, as with an offline root.
                     type: object
                     properties:
                       name:
@@ -1815,7 +1815,7 @@ spec:
                     required:
                     - name
                   mode:
-                    description: Whether clients must use TLS, or may also connect in the clear, as while they are moved over. A change replaces the pods.
+                    description: Whether clients must use TLS, or may also connect in plaintext, such as while they migrate to TLS. A change replaces the pods.
                     type: string
                     enum:
                     - Required
@@ -1830,7 +1830,7 @@ spec:
                     - Required
                     default: None
               metrics:
-                description: redis_exporter beside every server, for Prometheus. It has a user of its own that may read figures only, and works with and without TLS and passwords. A change replaces the pods.
+                description: A redis_exporter sidecar for every server, for Prometheus. It has its own ACL user, which can only read statistics, and works with or without TLS and passwords. A change replaces the pods.
                 type: object
                 properties:
                   enabled:
@@ -1838,19 +1838,19 @@ spec:
                     type: boolean
                     default: false
                   image:
-                    description: 'The image of redis_exporter, by default quay.io/oliver006/redis_exporter:v1.88.0. Use 1.83 or later: older versions cannot switch off their endpoint /scrape.'
+                    description: 'The redis_exporter image, by default quay.io/oliver006/redis_exporter:v1.88.0. Use 1.83 or later: older versions cannot disable their /scrape endpoint.'
                     type: string
                     minLength: 1
                     maxLength: 1024
                   port:
-                    description: The port on which the exporter serves /metrics by plain HTTP, 1024 to 65535. The servers use 6379 to 6381, and one of 20000 to 29999.
+                    description: The port on which the exporter serves /metrics over plain HTTP, 1024 to 65535. The servers use 6379 to 6381, and one port from 20000 to 29999.
                     type: integer
                     format: int32
                     minimum: 1024
                     maximum: 65535
                     default: 9121
                   resources:
-                    description: CPU and memory of each exporter. By default it requests 10m and 32Mi, and is limited to 128Mi. Where spec.resources limits the processor, both its requests and its limits are 100m and 128Mi, so that a Guaranteed pod stays one.
+                    description: CPU and memory of each exporter. Defaults to requests of 10m and 32Mi, and a limit of 128Mi. If spec.resources has a CPU limit, requests and limits both default to 100m and 128Mi, so that a Guaranteed pod keeps its QoS class.
                     type: object
                     properties:
                       limits:
@@ -1888,17 +1888,17 @@ spec:
                             - []
                             - {}
               announce:
-                description: With ServiceAddresses, every pod gets a ClusterIP Service, and its server announces that address. The address outlasts the pod, so clients follow restarts with their default settings. Clients must reach Services for that. Without this field, servers announce PodAddresses. A change restarts no server.
+                description: 'The addresses that servers announce: PodAddresses (the default) or ServiceAddresses. With ServiceAddresses, every pod gets a ClusterIP Service. Its address outlives the pod, so clients with default settings reconnect after restarts. Clients must be able to reach Services. A change restarts no server.'
                 type: string
                 enum:
                 - PodAddresses
                 - ServiceAddresses
               access:
-                description: Access from outside of the Kubernetes cluster, beside that from inside. It can be switched on and off while the cluster is in use, and restarts no server.
+                description: Access for clients outside the Kubernetes cluster, in addition to those inside. It can be enabled and disabled while the cluster is in use, and restarts no server.
                 type: object
                 properties:
                   type:
-                    description: Internal gives no access. NodePort and LoadBalancer make a Service of that type for every pod, POD-external, and one for a client's first connection, NAME-external.
+                    description: The type of the external Services. Internal creates none. NodePort and LoadBalancer create one for each pod, POD-external, and one for a client's first connection, NAME-external.
                     type: string
                     enum:
                     - Internal
@@ -1906,7 +1906,7 @@ spec:
                     - LoadBalancer
                     default: Internal
                   hostname:
-                    description: The name that clients are told instead of a Service's address, such as {pod}.redis.example.com. {pod} stands for the pod's name, and for the cluster's name in NAME-external. You make the names resolve, for example with external-dns and serviceAnnotations. With NodePort all pods may share a name, as their ports differ.
+                    description: The hostname announced to clients instead of a Service's address, such as {pod}.redis.example.com. {pod} stands for the pod's name, or for the cluster's name in NAME-external. Create the DNS records yourself, for example with external-dns and serviceAnnotations. With NodePort, all pods may share a name, as their ports differ.
                     type: string
                     minLength: 1
                     maxLength: 253
@@ -1919,62 +1919,62 @@ spec:
                     minLength: 1
                     maxLength: 253
                   serviceAnnotations:
-                    description: Annotations of these Services. {pod} in a value is replaced as in hostname.
+                    description: Annotations of the external Services. {pod} in a value is replaced as in hostname.
                     type: object
                     additionalProperties:
                       type: string
                     maxProperties: 64
                   loadBalancerClass:
-                    description: The class of the load balancers. Kubernetes cannot change it on a Service, so another class replaces the Services and their addresses. To remove the class, delete them yourself.
+                    description: The load balancer class. It is immutable on a Service, so a change recreates the Services with new addresses. To remove the class, delete the Services yourself.
                     type: string
                     minLength: 1
                     maxLength: 253
                   loadBalancerSourceRanges:
-                    description: The networks that load balancers admit, such as 203.0.113.0/24. By default they admit everybody.
+                    description: The client CIDRs that the load balancers allow, such as 203.0.113.0/24. By default, all are allowed.
                     type: array
                     items:
                       type: string
                     maxItems: 64
                     x-kubernetes-list-type: atomic
                   allocateLoadBalancerNodePorts:
-                    description: Set it to false where load balancers lead straight to pods. By default each Service also gets a node port, to which source ranges do not apply.
+                    description: Whether each LoadBalancer Service also gets a node port, as it does by default. Source ranges do not apply to node ports. Set it to false if the load balancers route directly to pods.
                     type: boolean
                   externalTrafficPolicy:
-                    description: Cluster, the default, lets every node pass connections on. With Local only the nodes of the gateway's pods do, which saves a hop.
+                    description: The traffic policy of the external Services. With Cluster, the default, every node forwards connections. With Local, only nodes with a gateway pod do, which saves a hop.
                     type: string
                     enum:
                     - Cluster
                     - Local
                   firstNodePort:
-                    description: Fixes the node ports, as a firewall may need it. NAME-external gets this port, and pod NAME-SHARD-ORDINAL gets firstNodePort + 1 + 6 x SHARD + ORDINAL. By default Kubernetes chooses them.
+                    description: The first of a fixed range of node ports, as for firewall rules. NAME-external gets this port, and pod NAME-SHARD-ORDINAL gets firstNodePort + 1 + 6 x SHARD + ORDINAL. By default, Kubernetes chooses the ports.
                     type: integer
                     format: int32
                     minimum: 1
                     maximum: 62535
                   firstLoadBalancerPort:
-                    description: Gives each load balancer a port of its own, counted as with firstNodePort. k3s and k3d need that, as their load balancers share the addresses of the nodes. By default all have port 6379.
+                    description: Gives each load balancer its own port, numbered as with firstNodePort. k3s and k3d need this, because their load balancers share the nodes' addresses. By default, all use port 6379.
                     type: integer
                     format: int32
                     minimum: 1
                     maximum: 62535
                   gateway:
-                    description: The pods behind these Services. They take the node selector, node affinity, tolerations and priority class of spec.scheduling.
+                    description: The proxy pods behind the external Services. They inherit the node selector, node affinity, tolerations and priority class of spec.scheduling.
                     type: object
                     properties:
                       replicas:
-                        description: How many pods, 1 to 50. Each of them leads to every server.
+                        description: Number of gateway pods, 1 to 50. Each can route to every server.
                         type: integer
                         format: int32
                         minimum: 1
                         maximum: 50
                         default: 2
                       image:
-                        description: Their image, by default the operator's own. It is pulled with spec.imagePullSecrets.
+                        description: The gateway's image, by default the operator's. It is pulled with spec.imagePullSecrets.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       resources:
-                        description: CPU and memory of each. By default it requests 100m and 64Mi, and is limited to 512Mi.
+                        description: CPU and memory of each gateway pod. Defaults to requests of 100m and 64Mi, and a limit of 512Mi.
                         type: object
                         properties:
                           limits:
@@ -2012,7 +2012,7 @@ spec:
                                 - []
                                 - {}
                       podLabels:
-                        description: Further labels of the pods, as a policy or a service mesh may need them.
+                        description: Additional pod labels, such as for a policy or a service mesh.
                         type: object
                         additionalProperties:
                           type: string
@@ -2024,14 +2024,14 @@ spec:
                           type: string
                         maxProperties: 64
               networkPolicy:
-                description: Narrows the NetworkPolicy NAME-bus, which otherwise admits everybody to the ports of clients and exporters. The operator, the gateway and the cluster's own pods always get through.
+                description: Restricts the NetworkPolicy NAME-bus, which by default allows all traffic to the client and exporter ports. The operator, the gateway and the cluster's own pods are always allowed.
                 type: object
                 properties:
                   enabled:
-                    description: With false, the operator makes no NetworkPolicy, and every pod may reach the gossip port unless a policy of your own closes it. Default true.
+                    description: Whether the operator creates a NetworkPolicy. Defaults to true. If false, every pod can reach the cluster bus port unless your own policy blocks it.
                     type: boolean
                   clients:
-                    description: Who may reach the servers. Without the list everybody may. An empty list leaves it to your own policies.
+                    description: The peers that may connect to the servers. If unset, all may. An empty list leaves it to your own policies.
                     type: array
                     items:
                       description: Pods or addresses that may connect.
@@ -2114,7 +2114,7 @@ spec:
                     maxItems: 64
                     x-kubernetes-list-type: atomic
                   metrics:
-                    description: Who may reach the exporters. Without the list everybody may. An empty list leaves it to your own policies.
+                    description: The peers that may connect to the exporters. If unset, all may. An empty list leaves it to your own policies.
                     type: array
                     items:
                       description: Pods or addresses that may connect.
@@ -2197,15 +2197,15 @@ spec:
                     maxItems: 64
                     x-kubernetes-list-type: atomic
               backup:
-                description: Backups of one moment for all shards. A change restarts no server.
+                description: Backups, which capture all shards at the same moment. A change restarts no server.
                 type: object
                 properties:
                   store:
-                    description: Where backups go. Set one of volume, s3 and azure.
+                    description: Where backups are stored. Set one of volume, s3 and azure.
                     type: object
                     properties:
                       volume:
-                        description: A PersistentVolumeClaim. It goes with its namespace, and its backups may go with it.
+                        description: A PVC. Deleting its namespace deletes the PVC, and may delete the backups.
                         type: object
                         properties:
                           claimName:
@@ -2216,11 +2216,11 @@ spec:
                         required:
                         - claimName
                       s3:
-                        description: A bucket of S3, or of a store that is compatible with it.
+                        description: A bucket in S3 or an S3-compatible store.
                         type: object
                         properties:
                           bucket:
-                            description: The bucket's name. The bucket has to exist.
+                            description: The name of an existing bucket.
                             type: string
                             minLength: 1
                             maxLength: 63
@@ -2230,12 +2230,12 @@ spec:
                             minLength: 1
                             maxLength: 253
                           region:
-                            description: The bucket's region. By default, that of the pod's identity, or else us-east-1.
+                            description: The bucket's region. Defaults to that of the pod's identity, or else us-east-1.
                             type: string
                             minLength: 1
                             maxLength: 63
                           pathStyle:
-                            description: Whether the bucket is in the path, and not in the hostname. By default true with an endpoint.
+                            description: Whether to use path-style URLs, not the bucket's hostname. Defaults to true if endpoint is set.
                             type: boolean
                           credentialsSecret:
                             description: A Secret with an access key. Without it, the Job uses the identity of job.serviceAccountName.
@@ -2247,17 +2247,17 @@ spec:
                                 minLength: 1
                                 maxLength: 253
                               accessKeyIdKey:
-                                description: The key that has the access key's id. By default AWS_ACCESS_KEY_ID.
+                                description: The Secret key for the access key ID. Defaults to AWS_ACCESS_KEY_ID.
                                 type: string
                                 minLength: 1
                                 maxLength: 63
                               secretAccessKeyKey:
-                                description: The key that has the secret access key. By default AWS_SECRET_ACCESS_KEY.
+                                description: The Secret key for the secret access key. Defaults to AWS_SECRET_ACCESS_KEY.
                                 type: string
                                 minLength: 1
                                 maxLength: 63
                               sessionTokenKey:
-                                description: The key that has a session token. By default AWS_SESSION_TOKEN, if the Secret has that.
+                                description: The Secret key for a session token. Defaults to AWS_SESSION_TOKEN, if present.
                                 type: string
                                 minLength: 1
                                 maxLength: 63
@@ -2275,7 +2275,7 @@ spec:
                             required:
                             - name
                           serverSideEncryption:
-                            description: "How the bucket encrypts new files: AES256, aws:kms or aws:kms:dsse. By default aws:kms with kmsKeyId, and else the bucket's own default."
+                            description: "The server-side encryption of new files: AES256, aws:kms or aws:kms:dsse. Defaults to aws:kms if kmsKeyId is set, or else to the bucket's default."
                             type: string
                             minLength: 1
                             maxLength: 63
@@ -2291,7 +2291,7 @@ spec:
                         type: object
                         properties:
                           container:
-                            description: The container's name. The container has to exist.
+                            description: The name of an existing container.
                             type: string
                             minLength: 1
                             maxLength: 63
@@ -2305,7 +2305,7 @@ spec:
                                 minLength: 1
                                 maxLength: 253
                               connectionStringKey:
-                                description: The key that has the connection string. By default AZURE_STORAGE_CONNECTION_STRING.
+                                description: The Secret key for the connection string. Defaults to AZURE_STORAGE_CONNECTION_STRING.
                                 type: string
                                 minLength: 1
                                 maxLength: 63
@@ -2324,7 +2324,7 @@ spec:
                         minLength: 0
                         maxLength: 200
                       encryptionSecret:
-                        description: 'The key that encrypts the files. Keep a copy elsewhere: no backup can be read without its key.'
+                        description: 'The Secret with the encryption key. Keep a copy elsewhere: no backup can be read without its key.'
                         type: object
                         properties:
                           name:
@@ -2341,40 +2341,40 @@ spec:
                         required:
                         - name
                   schedule:
-                    description: Five fields of cron, such as "0 3 * * *". Without it, only a RedisBackup makes a backup.
+                    description: A five-field cron schedule, such as "0 3 * * *". If unset, only a RedisBackup triggers a backup.
                     type: string
                     minLength: 1
                     maxLength: 200
                   timeZone:
-                    description: The zone of the schedule, such as Europe/Berlin. By default UTC.
+                    description: The schedule's time zone, such as Europe/Berlin. Defaults to UTC.
                     type: string
                     minLength: 1
                     maxLength: 64
                   keep:
-                    description: A backup stays while either limit keeps it, and the newest always. Without limits, all stay.
+                    description: 'Backup retention: a backup is kept while either limit covers it. The newest is always kept. Without limits, all are kept.'
                     type: object
                     properties:
                       last:
-                        description: So many of the newest backups.
+                        description: Number of most recent backups to keep.
                         type: integer
                         format: int32
                         minimum: 1
                         maximum: 10000
                       days:
-                        description: The backups of so many days.
+                        description: Number of days to keep backups.
                         type: integer
                         format: int32
                         minimum: 1
                         maximum: 36500
                   continuous:
-                    description: Archives every write to the store, so that any second can be restored.
+                    description: Archives every write to the store, for point-in-time recovery to any second.
                     type: object
                     properties:
                       enabled:
-                        description: Whether an archiver runs. Switching it off deletes no file.
+                        description: Whether the archiver runs. Disabling it deletes no files.
                         type: boolean
                       days:
-                        description: For how many days a second can be restored. By default 7.
+                        description: The point-in-time recovery window, in days. Defaults to 7.
                         type: integer
                         format: int32
                         minimum: 1
@@ -2382,21 +2382,21 @@ spec:
                     required:
                     - enabled
                   job:
-                    description: The pod that makes a backup, and that of the archiver.
+                    description: Pod settings for backup Jobs and the archiver.
                     type: object
                     properties:
                       image:
-                        description: An image of Slotwise. By default, the operator's own.
+                        description: A Slotwise image. Defaults to the operator's.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       serviceAccountName:
-                        description: The service account whose identity reaches the store. It needs no RBAC permissions.
+                        description: The service account whose identity is used to access the store. It needs no RBAC permissions.
                         type: string
                         minLength: 1
                         maxLength: 253
                       resources:
-                        description: By default, the pod requests 100m, and has 128Mi and 12Mi for each shard beyond three.
+                        description: CPU and memory of the pod. By default, it requests 100m, and its memory request and limit are 128Mi plus 12Mi for each shard beyond three.
                         type: object
                         properties:
                           limits:
@@ -2434,11 +2434,11 @@ spec:
                                 - []
                                 - {}
                       scratch:
-                        description: The disk on which a restore replays. By default, its pod requests as much of the node's disk as a server has memory, up to 4Gi.
+                        description: Scratch space for a restore's replay. By default, the pod requests as much ephemeral storage as a server's memory limit, up to 4Gi.
                         type: object
                         properties:
                           size:
-                            description: The pod requests so much ephemeral storage, unless it has a PVC. The more there is, the more shards share one download of the history.
+                            description: The amount of scratch space, requested as ephemeral storage unless claimName is set. With more space, more shards share one download of the history.
                             x-kubernetes-int-or-string: true
                             anyOf:
                             - type: integer
@@ -2446,14 +2446,14 @@ spec:
                             maximum: 9007199254740991
                             minimum: 0
                           claimName:
-                            description: A PVC in this namespace, in place of the node's disk. It must not be that of a store.
+                            description: A PVC in this namespace to use instead of ephemeral storage. It must not be a store's PVC.
                             type: string
                             minLength: 1
                             maxLength: 253
                         required:
                         - size
                       podLabels:
-                        description: Further labels of the Job and its pod.
+                        description: Additional labels of the Job and its pod.
                         type: object
                         additionalProperties:
                           type: string
@@ -2465,7 +2465,7 @@ spec:
                           type: string
                         maxProperties: 64
                       env:
-                        description: Further environment variables, such as HTTPS_PROXY.
+                        description: Additional environment variables, such as HTTPS_PROXY.
                         type: array
                         items:
                           description: An environment variable. Set value or valueFrom.
@@ -2477,12 +2477,12 @@ spec:
                               minLength: 1
                               maxLength: 253
                             value:
-                              description: Its value. Kubernetes expands $(NAME) of earlier variables.
+                              description: The value. Kubernetes expands $(NAME) references to earlier variables.
                               type: string
                               minLength: 0
                               maxLength: 8192
                             valueFrom:
-                              description: Where its value is. Set secretKeyRef or configMapKeyRef.
+                              description: The source of the value. Set secretKeyRef or configMapKeyRef.
                               type: object
                               properties:
                                 secretKeyRef:
@@ -2526,13 +2526,13 @@ spec:
                         type: object
                         properties:
                           nodeSelector:
-                            description: Labels that the node must carry. By default those of spec.scheduling; {} allows any node.
+                            description: Labels that the node must have. Defaults to those of spec.scheduling; {} allows any node.
                             type: object
                             additionalProperties:
                               type: string
                             maxProperties: 64
                           tolerations:
-                            description: Taints that the pod tolerates, beside those of spec.scheduling.
+                            description: Tolerations, in addition to those of spec.scheduling.
                             type: array
                             items:
                               description: A taint of hosts that a pod tolerates.
@@ -2556,7 +2556,7 @@ spec:
                                   format: int64
                             maxItems: 64
                           nodeRequirements:
-                            description: What the node's labels must fit, as the matchExpressions of a required node affinity.
+                            description: Requirements on node labels, like the matchExpressions of a required node affinity.
                             type: array
                             items:
                               description: A requirement on one label or field.
@@ -2578,14 +2578,14 @@ spec:
                               - operator
                             maxItems: 16
                           priorityClassName:
-                            description: The pod's priority class. By default a follower has that of spec.scheduling, and a Job none.
+                            description: The pod's priority class. Defaults to that of spec.scheduling for a follower, and to none for a Job.
                             type: string
                             minLength: 0
                             maxLength: 253
                 required:
                 - store
               restoreFrom:
-                description: Fills a new cluster before clients may use it, from a backup of any number of shards or from RDB files. It has no effect on a cluster that exists, or whose volumes have keys.
+                description: Restores a backup with any number of shards, or RDB files, into a new cluster before clients may use it. It has no effect on an existing cluster, or on one whose volumes have keys.
                 type: object
                 properties:
                   backup:
@@ -2594,11 +2594,11 @@ spec:
                     minLength: 1
                     maxLength: 253
                   store:
-                    description: Where the backup or the files lie. Set one of volume, s3 and azure.
+                    description: Where the backup or the files are stored. Set one of volume, s3 and azure.
                     type: object
                     properties:
                       volume:
-                        description: A PersistentVolumeClaim. It goes with its namespace, and its backups may go with it.
+                        description: A PVC. Deleting its namespace deletes the PVC, and may delete the backups.
                         type: object
                         properties:
                           claimName:
@@ -2609,11 +2609,11 @@ spec:
                         required:
                         - claimName
                       s3:
-                        description: A bucket of S3, or of a store that is compatible with it.
+                        description: A bucket in S3 or an S3-compatible store.
                         type: object
                         properties:
                           bucket:
-                            description: The bucket's name. The bucket has to exist.
+                            description: The name of an existing bucket.
                             type: string
                             minLength: 1
                             maxLength: 63
@@ -2623,12 +2623,12 @@ spec:
                             minLength: 1
                             maxLength: 253
                           region:
-                            description: The bucket's region. By default, that of the pod's identity, or else us-east-1.
+                            description: The bucket's region. Defaults to that of the pod's identity, or else us-east-1.
                             type: string
                             minLength: 1
                             maxLength: 63
                           pathStyle:
-                            description: Whether the bucket is in the path, and not in the hostname. By default true with an endpoint.
+                            description: Whether to use path-style URLs, not the bucket's hostname. Defaults to true if endpoint is set.
                             type: boolean
                           credentialsSecret:
                             description: A Secret with an access key. Without it, the Job uses the identity of job.serviceAccountName.
@@ -2640,17 +2640,17 @@ spec:
                                 minLength: 1
                                 maxLength: 253
                               accessKeyIdKey:
-                                description: The key that has the access key's id. By default AWS_ACCESS_KEY_ID.
+                                description: The Secret key for the access key ID. Defaults to AWS_ACCESS_KEY_ID.
                                 type: string
                                 minLength: 1
                                 maxLength: 63
                               secretAccessKeyKey:
-                                description: The key that has the secret access key. By default AWS_SECRET_ACCESS_KEY.
+                                description: The Secret key for the secret access key. Defaults to AWS_SECRET_ACCESS_KEY.
                                 type: string
                                 minLength: 1
                                 maxLength: 63
                               sessionTokenKey:
-                                description: The key that has a session token. By default AWS_SESSION_TOKEN, if the Secret has that.
+                                description: The Secret key for a session token. Defaults to AWS_SESSION_TOKEN, if present.
                                 type: string
                                 minLength: 1
                                 maxLength: 63
@@ -2668,7 +2668,7 @@ spec:
                             required:
                             - name
                           serverSideEncryption:
-                            description: "How the bucket encrypts new files: AES256, aws:kms or aws:kms:dsse. By default aws:kms with kmsKeyId, and else the bucket's own default."
+                            description: "The server-side encryption of new files: AES256, aws:kms or aws:kms:dsse. Defaults to aws:kms if kmsKeyId is set, or else to the bucket's default."
                             type: string
                             minLength: 1
                             maxLength: 63
@@ -2684,7 +2684,7 @@ spec:
                         type: object
                         properties:
                           container:
-                            description: The container's name. The container has to exist.
+                            description: The name of an existing container.
                             type: string
                             minLength: 1
                             maxLength: 63
@@ -2698,7 +2698,7 @@ spec:
                                 minLength: 1
                                 maxLength: 253
                               connectionStringKey:
-                                description: The key that has the connection string. By default AZURE_STORAGE_CONNECTION_STRING.
+                                description: The Secret key for the connection string. Defaults to AZURE_STORAGE_CONNECTION_STRING.
                                 type: string
                                 minLength: 1
                                 maxLength: 63
@@ -2717,7 +2717,7 @@ spec:
                         minLength: 0
                         maxLength: 200
                       encryptionSecret:
-                        description: 'The key that encrypts the files. Keep a copy elsewhere: no backup can be read without its key.'
+                        description: 'The Secret with the encryption key. Keep a copy elsewhere: no backup can be read without its key.'
                         type: object
                         properties:
                           name:
@@ -2734,59 +2734,59 @@ spec:
                         required:
                         - name
                   id:
-                    description: A backup in the store, as slotwise backup list shows it, or latest.
+                    description: The id of a backup in the store, as slotwise backup list shows it, or latest.
                     type: string
                     minLength: 1
                     maxLength: 100
                   time:
-                    description: A second of the history in the store, with its zone, such as 2027-01-12T09:41:07Z. Or latest for the newest second, or the latest backup if that is newer.
+                    description: The point in time to restore, with its time zone, such as 2027-01-12T09:41:07Z. Use latest for the newest archived second, or the latest backup if that is newer.
                     type: string
                     minLength: 1
                     maxLength: 40
                   cluster:
-                    description: "Whose latest backup or time is meant, where the store has several: a name, or a history's id."
+                    description: "The cluster whose latest backup or time is restored, if the store has several: its name, or a history's id."
                     type: string
                     minLength: 1
                     maxLength: 63
                   startEmptyIfNoBackup:
-                    description: 'With the id or time latest: the cluster starts empty if the store has no backup and no history, so that one manifest serves the first install and a recovery. A store that cannot be read, or that has a damaged backup, never counts as empty.'
+                    description: Starts the cluster empty if id or time is latest and the store has no backup and no history. One manifest then serves both the first install and a recovery. A store that cannot be read, or that has a damaged backup, never counts as empty.
                     type: boolean
                   files:
-                    description: RDB files, append-only files and data folders in the store, or tar, tar.gz and zip archives of those. Of a master and its replica, the newer copy counts. Otherwise the first file that has a key wins.
+                    description: RDB files, append-only files and data folders in the store, or tar, tar.gz and zip archives of them. Of a master's and its replica's copies, the newer is used. Otherwise the first file that has a key wins.
                     type: array
                     items:
                       type: string
                     maxItems: 500
                     x-kubernetes-list-type: atomic
                   database:
-                    description: The database that is restored. It arrives as database 0, and the others stay behind. Without it, keys outside database 0 stop the restore.
+                    description: The database to restore into database 0. Other databases are skipped. If unset, keys outside database 0 stop the restore.
                     type: integer
                     format: int32
                     minimum: 0
                     maximum: 2147483647
                   keys:
-                    description: Only keys that match one of these patterns are restored, such as cart:*. By default, all are.
+                    description: Patterns of the keys to restore, such as cart:*. By default, all keys are restored.
                     type: array
                     items:
                       type: string
                     maxItems: 64
                     x-kubernetes-list-type: atomic
                   job:
-                    description: The pod that restores.
+                    description: Pod settings for the restore Job.
                     type: object
                     properties:
                       image:
-                        description: An image of Slotwise. By default, the operator's own.
+                        description: A Slotwise image. Defaults to the operator's.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       serviceAccountName:
-                        description: The service account whose identity reaches the store. It needs no RBAC permissions.
+                        description: The service account whose identity is used to access the store. It needs no RBAC permissions.
                         type: string
                         minLength: 1
                         maxLength: 253
                       resources:
-                        description: By default, the pod requests 100m, and has 128Mi and 12Mi for each shard beyond three.
+                        description: CPU and memory of the pod. By default, it requests 100m, and its memory request and limit are 128Mi plus 12Mi for each shard beyond three.
                         type: object
                         properties:
                           limits:
@@ -2824,11 +2824,11 @@ spec:
                                 - []
                                 - {}
                       scratch:
-                        description: The disk on which a restore replays. By default, its pod requests as much of the node's disk as a server has memory, up to 4Gi.
+                        description: Scratch space for a restore's replay. By default, the pod requests as much ephemeral storage as a server's memory limit, up to 4Gi.
                         type: object
                         properties:
                           size:
-                            description: The pod requests so much ephemeral storage, unless it has a PVC. The more there is, the more shards share one download of the history.
+                            description: The amount of scratch space, requested as ephemeral storage unless claimName is set. With more space, more shards share one download of the history.
                             x-kubernetes-int-or-string: true
                             anyOf:
                             - type: integer
@@ -2836,14 +2836,14 @@ spec:
                             maximum: 9007199254740991
                             minimum: 0
                           claimName:
-                            description: A PVC in this namespace, in place of the node's disk. It must not be that of a store.
+                            description: A PVC in this namespace to use instead of ephemeral storage. It must not be a store's PVC.
                             type: string
                             minLength: 1
                             maxLength: 253
                         required:
                         - size
                       podLabels:
-                        description: Further labels of the Job and its pod.
+                        description: Additional labels of the Job and its pod.
                         type: object
                         additionalProperties:
                           type: string
@@ -2855,7 +2855,7 @@ spec:
                           type: string
                         maxProperties: 64
                       env:
-                        description: Further environment variables, such as HTTPS_PROXY.
+                        description: Additional environment variables, such as HTTPS_PROXY.
                         type: array
                         items:
                           description: An environment variable. Set value or valueFrom.
@@ -2867,12 +2867,12 @@ spec:
                               minLength: 1
                               maxLength: 253
                             value:
-                              description: Its value. Kubernetes expands $(NAME) of earlier variables.
+                              description: The value. Kubernetes expands $(NAME) references to earlier variables.
                               type: string
                               minLength: 0
                               maxLength: 8192
                             valueFrom:
-                              description: Where its value is. Set secretKeyRef or configMapKeyRef.
+                              description: The source of the value. Set secretKeyRef or configMapKeyRef.
                               type: object
                               properties:
                                 secretKeyRef:
@@ -2916,13 +2916,13 @@ spec:
                         type: object
                         properties:
                           nodeSelector:
-                            description: Labels that the node must carry. By default those of spec.scheduling; {} allows any node.
+                            description: Labels that the node must have. Defaults to those of spec.scheduling; {} allows any node.
                             type: object
                             additionalProperties:
                               type: string
                             maxProperties: 64
                           tolerations:
-                            description: Taints that the pod tolerates, beside those of spec.scheduling.
+                            description: Tolerations, in addition to those of spec.scheduling.
                             type: array
                             items:
                               description: A taint of hosts that a pod tolerates.
@@ -2946,7 +2946,7 @@ spec:
                                   format: int64
                             maxItems: 64
                           nodeRequirements:
-                            description: What the node's labels must fit, as the matchExpressions of a required node affinity.
+                            description: Requirements on node labels, like the matchExpressions of a required node affinity.
                             type: array
                             items:
                               description: A requirement on one label or field.
@@ -2968,44 +2968,44 @@ spec:
                               - operator
                             maxItems: 16
                           priorityClassName:
-                            description: The pod's priority class. By default a follower has that of spec.scheduling, and a Job none.
+                            description: The pod's priority class. Defaults to that of spec.scheduling for a follower, and to none for a Job.
                             type: string
                             minLength: 0
                             maxLength: 253
               follow:
-                description: Makes the cluster a copy of another Redis, for moving in or as a standby. Clients may only read until it is promoted. Removing the field promotes nothing.
+                description: Makes the cluster replicate another Redis, for a migration or as a standby. The cluster is read-only until it is promoted. Removing this field does not promote it.
                 type: object
                 properties:
                   address:
-                    description: HOST:PORT of one server, of a Sentinel, or of any server of a cluster. The default port is 6379. It may be a URL without credentials, such as redis://old:6379/1, whose path is the database. rediss:// switches TLS on.
+                    description: "The source's HOST:PORT: a standalone server, a Sentinel, or any server of a cluster. The default port is 6379. It may be a URL without credentials, such as redis://old:6379/1, whose path is the database. rediss:// enables TLS."
                     type: string
                     minLength: 1
                     maxLength: 300
                   cluster:
-                    description: A RedisCluster in this namespace. Its address, password and CA certificates are found automatically.
+                    description: A source RedisCluster in this namespace. Its address, password and CA certificates are found automatically.
                     type: string
                     minLength: 1
                     maxLength: 40
                   database:
-                    description: The database that moves. It arrives as database 0, and the others stay behind. Without it, keys outside database 0 stop the move.
+                    description: The source database to copy into database 0. Other databases are skipped. If unset, keys outside database 0 stop the migration.
                     type: integer
                     format: int32
                     minimum: 0
                     maximum: 2147483647
                   keys:
-                    description: Only keys that match one of these patterns move, such as cart:*. By default, all keys move.
+                    description: Patterns of the keys to copy, such as cart:*. By default, all keys are copied.
                     type: array
                     items:
                       type: string
                     maxItems: 64
                     x-kubernetes-list-type: atomic
                   user:
-                    description: The user on the source. By default, the user default.
+                    description: The ACL user on the source. If unset, the default user.
                     type: string
                     minLength: 1
                     maxLength: 256
                   passwordSecret:
-                    description: That user's password.
+                    description: The Secret with the source user's password.
                     type: object
                     properties:
                       name:
@@ -3022,11 +3022,11 @@ spec:
                     required:
                     - name
                   tls:
-                    description: Switches TLS on. With {}, public CA certificates are trusted.
+                    description: Enables TLS to the source. With {}, public CA certificates are trusted.
                     type: object
                     properties:
                       caSecret:
-                        description: The CA certificates of the source's certificates.
+                        description: The CA certificates that verify the source's certificates.
                         type: object
                         properties:
                           name:
@@ -3054,21 +3054,21 @@ spec:
                         required:
                         - name
                       serverName:
-                        description: The name that all servers prove. By default each server's own name, or else that in address.
+                        description: The name to verify in every source server's certificate. Defaults to each server's own hostname, or else the host in address.
                         type: string
                         minLength: 1
                         maxLength: 253
                   sentinel:
-                    description: For a Sentinel that watches several masters, or has a password of its own.
+                    description: Settings for a Sentinel that monitors several masters, or has its own password.
                     type: object
                     properties:
                       masterName:
-                        description: The name under which it watches the master.
+                        description: The name under which the Sentinel monitors the master.
                         type: string
                         minLength: 1
                         maxLength: 256
                       passwordSecret:
-                        description: The Sentinel's own password.
+                        description: The Secret with the Sentinel's own password.
                         type: object
                         properties:
                           name:
@@ -3085,19 +3085,19 @@ spec:
                         required:
                         - name
                   promote:
-                    description: 'Switches over, which cannot be taken back. CloseSource makes the source refuse writes, and loses none. WritersStopped confirms that nobody writes to a source that cannot be kept read-only; writes are blocked as far as it allows. With database or keys, it confirms that for the chosen keys only, and blocks no writes. Force opens the cluster at once, and leaves the source alone: what has not arrived is lost.'
+                    description: 'Starts the switchover, which cannot be undone. CloseSource makes the source read-only, and loses no write. WritersStopped confirms that nobody writes to a source that cannot be kept read-only; writes are still blocked where possible. With database or keys, it confirms that for the selected keys only, and blocks no writes. Force makes the cluster writable immediately, and does not touch the source: writes not yet copied are lost.'
                     type: string
                     enum:
                     - CloseSource
                     - WritersStopped
                     - Force
                   image:
-                    description: The follower's image of Slotwise. By default, the operator's own.
+                    description: The follower's Slotwise image. Defaults to the operator's.
                     type: string
                     minLength: 1
                     maxLength: 1024
                   resources:
-                    description: By default, the follower requests 250m and has 256Mi.
+                    description: CPU and memory of the follower. By default, it requests 250m, and its memory request and limit are 256Mi.
                     type: object
                     properties:
                       limits:
@@ -3135,7 +3135,7 @@ spec:
                             - []
                             - {}
                   podLabels:
-                    description: Further labels of the follower's pod, as the source's network policy may need them.
+                    description: Additional labels of the follower's pod, such as for the source's network policy.
                     type: object
                     additionalProperties:
                       type: string
@@ -3147,7 +3147,7 @@ spec:
                       type: string
                     maxProperties: 64
                   env:
-                    description: Further environment variables.
+                    description: Additional environment variables.
                     type: array
                     items:
                       description: An environment variable. Set value or valueFrom.
@@ -3159,12 +3159,12 @@ spec:
                           minLength: 1
                           maxLength: 253
                         value:
-                          description: Its value. Kubernetes expands $(NAME) of earlier variables.
+                          description: The value. Kubernetes expands $(NAME) references to earlier variables.
                           type: string
                           minLength: 0
                           maxLength: 8192
                         valueFrom:
-                          description: Where its value is. Set secretKeyRef or configMapKeyRef.
+                          description: The source of the value. Set secretKeyRef or configMapKeyRef.
                           type: object
                           properties:
                             secretKeyRef:
@@ -3208,13 +3208,13 @@ spec:
                     type: object
                     properties:
                       nodeSelector:
-                        description: Labels that the node must carry. By default those of spec.scheduling; {} allows any node.
+                        description: Labels that the node must have. Defaults to those of spec.scheduling; {} allows any node.
                         type: object
                         additionalProperties:
                           type: string
                         maxProperties: 64
                       tolerations:
-                        description: Taints that the pod tolerates, beside those of spec.scheduling.
+                        description: Tolerations, in addition to those of spec.scheduling.
                         type: array
                         items:
                           description: A taint of hosts that a pod tolerates.
@@ -3238,7 +3238,7 @@ spec:
                               format: int64
                         maxItems: 64
                       nodeRequirements:
-                        description: What the node's labels must fit, as the matchExpressions of a required node affinity.
+                        description: Requirements on node labels, like the matchExpressions of a required node affinity.
                         type: array
                         items:
                           description: A requirement on one label or field.
@@ -3260,12 +3260,12 @@ spec:
                           - operator
                         maxItems: 16
                       priorityClassName:
-                        description: The pod's priority class. By default a follower has that of spec.scheduling, and a Job none.
+                        description: The pod's priority class. Defaults to that of spec.scheduling for a follower, and to none for a Job.
                         type: string
                         minLength: 0
                         maxLength: 253
               readOnly:
-                description: Whether the cluster refuses its clients' writes. A change restarts no server.
+                description: Whether the cluster rejects writes from clients. A change restarts no server.
                 type: boolean
             required:
             - shards
@@ -3308,15 +3308,15 @@ spec:
               message: 'recovery.nodeLoss Fast needs a replica that can take over: raise replicasPerShard, or remove nodeLoss'
               fieldPath: .recovery.nodeLoss
           status:
-            description: What the cluster is, as last observed.
+            description: The most recently observed state of the cluster.
             type: object
             properties:
               observedGeneration:
-                description: The metadata.generation that this status is about. An older one means that the last change was not looked at yet.
+                description: The metadata.generation that this status reflects. If it is lower than metadata.generation, the operator has not reconciled the latest change yet.
                 type: integer
                 format: int64
               conditions:
-                description: Ready, Reconciling and Stalled as kstatus has them; SlotsCovered, ReplicasInSync, Balanced and QuorumSafe beside them. QuorumSafe is True when all slots would take writes again, without a person, after the loss of any one node or zone. With storage also VolumeNearlyFull, which is True when a volume is filled to 80 %; at 95 % no slot is moved there and no pod replaced. With auth also PasswordRequired; with tls also Encrypted and CertificateExpiring, which is True when a third of the certificate's life is left. With access also Exposed. In a service mesh also Meshed. With backup also BackupOverdue and BackupHeld, and with restoreFrom also Restored. With follow also Following and Promotable, and while writes are refused also ReadOnly. With autoscaling also Autoscaled, and while the shards carry unequal parts also Skewed. With backup.continuous also Archiving.
+                description: "The cluster's conditions. Ready, Reconciling and Stalled follow the kstatus conventions. SlotsCovered, ReplicasInSync, Balanced and QuorumSafe report health. QuorumSafe is True if all slots would accept writes again, without manual intervention, after the loss of any one node or zone. Spec fields add conditions: storage adds VolumeNearlyFull, which is True when a volume is 80% full (at 95%, no slot is migrated there and no pod is replaced); auth adds PasswordRequired; tls adds Encrypted and CertificateExpiring, which is True when under a third of the certificate's lifetime is left; access adds Exposed; backup adds BackupOverdue and BackupHeld; backup.continuous adds Archiving; restoreFrom adds Restored; follow adds Following and Promotable; autoscaling adds Autoscaled. Meshed is present in a service mesh, ReadOnly while writes are refused, and Skewed while the shards' memory use or load is unequal."
                 type: array
                 items:
                   description: A condition as kstatus and kubectl wait read it.
@@ -3349,35 +3349,35 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
               shardCount:
-                description: Shards that exist, those being filled or emptied included; read by the scale subresource.
+                description: The number of existing shards, including those being added or removed. The scale subresource reads it.
                 type: integer
                 format: int32
               desiredShards:
-                description: The shards that autoscaling has chosen; absent where that is spec.shards.
+                description: The number of shards that autoscaling has chosen. Absent if it equals spec.shards.
                 type: integer
                 format: int32
               selector:
-                description: Selects one pod of each shard; read by the scale subresource for autoscalers.
+                description: A label selector that matches one pod of each shard. Autoscalers read it through the scale subresource.
                 type: string
               slotsAssigned:
-                description: Hash slots that a reachable master owns, of 16384.
+                description: The number of hash slots that a reachable master owns, out of 16384.
                 type: integer
                 format: int32
               readyNodes:
-                description: 'Servers that are members of the cluster and ready: masters that serve, replicas whose link to their master is up.'
+                description: 'The number of ready Redis servers (not Kubernetes nodes) in the cluster: masters that are serving, and replicas whose link to their master is up.'
                 type: integer
                 format: int32
               ready:
-                description: readyNodes of all that are wanted, such as 6/6.
+                description: The number of ready servers out of the desired number, such as 6/6.
                 type: string
               slots:
-                description: slotsAssigned of all, such as 16384/16384.
+                description: The number of assigned slots out of all slots, such as 16384/16384.
                 type: string
               shards:
-                description: The shards, by index.
+                description: The master, replicas and slots of each shard, by index.
                 type: array
                 items:
-                  description: One shard, as its servers describe it.
+                  description: The state of one shard, as its servers report it.
                   type: object
                   properties:
                     index:
@@ -3385,16 +3385,16 @@ spec:
                       type: integer
                       format: int32
                     master:
-                      description: The pod whose server is the master now; absent while there is none.
+                      description: The name of the current master's pod. Absent while the shard has no master.
                       type: string
                     replicas:
-                      description: The pods whose servers are its replicas now.
+                      description: The names of the current replicas' pods.
                       type: array
                       items:
                         type: string
                       x-kubernetes-list-type: atomic
                     slots:
-                      description: The slots that it owns as ranges, such as 0-5460.
+                      description: The hash slots that the shard owns, as ranges such as 0-5460.
                       type: string
                   required:
                   - index
@@ -3402,15 +3402,15 @@ spec:
                 x-kubernetes-list-map-keys:
                 - index
               volumeSize:
-                description: The largest size that a volume of the cluster was asked to have; absent until every server has a volume.
+                description: The largest size requested for any of the cluster's PVCs. Absent until every server has a volume.
                 type: string
                 minLength: 0
                 maxLength: 32
               externalAddress:
-                description: Where clients outside connect first, as HOST:PORT; absent without spec.access, and while its Service has no address.
+                description: The seed address for clients outside Kubernetes, as HOST:PORT. Absent without spec.access, and while its Service has no address.
                 type: string
               binding:
-                description: The Secret that connects an application, in the keys of the Service Binding specification; absent until a server accepts its credentials.
+                description: The Secret with the connection details for applications, in the format of the Service Binding specification. Absent until a server accepts its credentials.
                 type: object
                 properties:
                   name:
@@ -3421,62 +3421,62 @@ spec:
                 required:
                 - name
               lastBackupTime:
-                description: When the last good backup was taken.
+                description: The time at which the last successful backup was taken.
                 type: string
                 format: date-time
               history:
-                description: The seconds that can be restored; absent while no archiver answers.
+                description: The time ranges available for point-in-time recovery. May be absent while no archiver responds.
                 type: object
                 properties:
                   ranges:
-                    description: The last ten ranges, the oldest first. slotwise backup list shows all.
+                    description: The last ten time ranges in which every second can be restored, oldest first. To see all, run slotwise backup list.
                     type: array
                     items:
-                      description: Seconds that can all be restored.
+                      description: A time range in which every second can be restored.
                       type: object
                       properties:
                         from:
-                          description: The first second.
+                          description: 'The start of the range: the first second that can be restored.'
                           type: string
                           format: date-time
                         to:
-                          description: The last second; absent while the range grows.
+                          description: 'The end of the range: the last second that can be restored. Absent while the range is still growing.'
                           type: string
                           format: date-time
                     x-kubernetes-list-type: atomic
                   flushes:
-                    description: The last ten uses of FLUSHALL or FLUSHDB, the oldest first.
+                    description: The last ten FLUSHALL or FLUSHDB commands, oldest first.
                     type: array
                     items:
                       description: A flush of at least one shard.
                       type: object
                       properties:
                         at:
-                          description: When the archiver saw it.
+                          description: The time at which the archiver received the command.
                           type: string
                           format: date-time
                         before:
-                          description: The time to restore in order to undo it; absent if the history has none.
+                          description: The point in time to restore to undo the flush. Absent if the history has no such point.
                           type: string
                           format: date-time
                     x-kubernetes-list-type: atomic
               operation:
-                description: What is being done; absent when nothing is.
+                description: The operation in progress, such as scaling or a rolling update. Absent if there is none.
                 type: object
                 properties:
                   kind:
-                    description: What it is, in one word, such as Forming, ScalingOut, ScalingIn, Rebalancing, Updating.
+                    description: The type of operation, such as Forming, ScalingOut, ScalingIn, Rebalancing or Updating.
                     type: string
                   slotsRemaining:
-                    description: Slots that are still to be moved; absent where no slots move.
+                    description: The number of slots left to migrate. Absent if the operation migrates no slots.
                     type: integer
                     format: int32
                   podsRemaining:
-                    description: Pods that are still to be replaced; absent where none are.
+                    description: The number of pods left to replace. Absent if the operation replaces no pods.
                     type: integer
                     format: int32
                   startTime:
-                    description: When it was begun.
+                    description: The time at which the operation started.
                     type: string
                     format: date-time
                 required:

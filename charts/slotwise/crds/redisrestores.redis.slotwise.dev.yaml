@@ -46,7 +46,7 @@ spec:
       jsonPath: .metadata.creationTimestamp
     schema:
       openAPIV3Schema:
-        description: Brings a backup into a running RedisCluster, once. In the mode Exact, or with a source that the cluster has not made, it waits for the annotation slotwise.dev/approve-restore with the value of status.approval.
+        description: A one-time restore into a running RedisCluster. In Exact mode, or if the source is not from this cluster, the restore waits until you set the annotation slotwise.dev/approve-restore to the value of status.approval.
         type: object
         properties:
           apiVersion:
@@ -58,29 +58,29 @@ spec:
           metadata:
             type: object
           spec:
-            description: What to restore. A change outside from.job ends a running restore, and asks for a new one.
+            description: What to restore. Changing any field outside from.job aborts a running restore and requests a new one.
             type: object
             properties:
               cluster:
-                description: A RedisCluster in this namespace.
+                description: The name of the RedisCluster to restore into, in this namespace.
                 type: string
                 minLength: 1
                 maxLength: 40
               from:
-                description: Where the keys come from. Set one of backup, id, time and files.
+                description: The source of the restore. Set one of backup, id, time and files.
                 type: object
                 properties:
                   backup:
-                    description: A RedisBackup in this namespace.
+                    description: The name of the RedisBackup to restore, in this namespace.
                     type: string
                     minLength: 1
                     maxLength: 253
                   store:
-                    description: Where the id, the time or the files lie. By default, the cluster's spec.backup.store.
+                    description: The backup store that id, time or files refers to. Defaults to the cluster's spec.backup.store.
                     type: object
                     properties:
                       volume:
-                        description: A PersistentVolumeClaim. It goes with its namespace, and its backups may go with it.
+                        description: A PVC. Deleting its namespace deletes the PVC, and may delete the backups.
                         type: object
                         properties:
                           claimName:
@@ -91,11 +91,11 @@ spec:
                         required:
                         - claimName
                       s3:
-                        description: A bucket of S3, or of a store that is compatible with it.
+                        description: A bucket in S3 or an S3-compatible store.
                         type: object
                         properties:
                           bucket:
-                            description: The bucket's name. The bucket has to exist.
+                            description: The name of an existing bucket.
                             type: string
                             minLength: 1
                             maxLength: 63
@@ -105,12 +105,12 @@ spec:
                             minLength: 1
                             maxLength: 253
                           region:
-                            description: The bucket's region. By default, that of the pod's identity, or else us-east-1.
+                            description: The bucket's region. Defaults to that of the pod's identity, or else us-east-1.
                             type: string
                             minLength: 1
                             maxLength: 63
                           pathStyle:
-                            description: Whether the bucket is in the path, and not in the hostname. By default true with an endpoint.
+                            description: Whether to use path-style URLs, not the bucket's hostname. Defaults to true if endpoint is set.
                             type: boolean
                           credentialsSecret:
                             description: A Secret with an access key. Without it, the Job uses the identity of job.serviceAccountName.
@@ -122,17 +122,17 @@ spec:
                                 minLength: 1
                                 maxLength: 253
                               accessKeyIdKey:
-                                description: The key that has the access key's id. By default AWS_ACCESS_KEY_ID.
+                                description: The Secret key for the access key ID. Defaults to AWS_ACCESS_KEY_ID.
                                 type: string
                                 minLength: 1
                                 maxLength: 63
                               secretAccessKeyKey:
-                                description: The key that has the secret access key. By default AWS_SECRET_ACCESS_KEY.
+                                description: The Secret key for the secret access key. Defaults to AWS_SECRET_ACCESS_KEY.
                                 type: string
                                 minLength: 1
                                 maxLength: 63
                               sessionTokenKey:
-                                description: The key that has a session token. By default AWS_SESSION_TOKEN, if the Secret has that.
+                                description: The Secret key for a session token. Defaults to AWS_SESSION_TOKEN, if present.
                                 type: string
                                 minLength: 1
                                 maxLength: 63
@@ -150,7 +150,7 @@ spec:
                             required:
                             - name
                           serverSideEncryption:
-                            description: "How the bucket encrypts new files: AES256, aws:kms or aws:kms:dsse. By default aws:kms with kmsKeyId, and else the bucket's own default."
+                            description: "The server-side encryption of new files: AES256, aws:kms or aws:kms:dsse. Defaults to aws:kms if kmsKeyId is set, or else to the bucket's default."
                             type: string
                             minLength: 1
                             maxLength: 63
@@ -166,7 +166,7 @@ spec:
                         type: object
                         properties:
                           container:
-                            description: The container's name. The container has to exist.
+                            description: The name of an existing container.
                             type: string
                             minLength: 1
                             maxLength: 63
@@ -180,7 +180,7 @@ spec:
                                 minLength: 1
                                 maxLength: 253
                               connectionStringKey:
-                                description: The key that has the connection string. By default AZURE_STORAGE_CONNECTION_STRING.
+                                description: The Secret key for the connection string. Defaults to AZURE_STORAGE_CONNECTION_STRING.
                                 type: string
                                 minLength: 1
                                 maxLength: 63
@@ -199,7 +199,7 @@ spec:
                         minLength: 0
                         maxLength: 200
                       encryptionSecret:
-                        description: 'The key that encrypts the files. Keep a copy elsewhere: no backup can be read without its key.'
+                        description: 'The Secret with the encryption key. Keep a copy elsewhere: no backup can be read without its key.'
                         type: object
                         properties:
                           name:
@@ -216,7 +216,7 @@ spec:
                         required:
                         - name
                   encryptionSecret:
-                    description: The source's encryption key, if it is not the one that its store or its RedisBackup names.
+                    description: The source's encryption key, if it differs from the one that its store or RedisBackup specifies.
                     type: object
                     properties:
                       name:
@@ -233,49 +233,49 @@ spec:
                     required:
                     - name
                   id:
-                    description: A backup in the store, as slotwise backup list shows it. Or latest, or before-loss for the last backup or archived second from before the cluster lost a shard's keys. These two skip what restores have replaced.
+                    description: The id of a backup in the store, as slotwise backup list shows it. Also accepts latest, and before-loss for the last backup or archived second before the cluster lost a shard's keys. Both skip data that an earlier restore has rolled back.
                     type: string
                     minLength: 1
                     maxLength: 100
                   time:
-                    description: A second of the history in the store, with its zone, such as 2027-01-12T09:41:07Z. Or latest for the newest second, or the latest backup if that is newer.
+                    description: 'The point in time to restore, to the second and with a time zone, such as 2027-01-12T09:41:07Z. Also accepts latest: the newest archived second, or the latest backup if that is newer.'
                     type: string
                     minLength: 1
                     maxLength: 40
                   cluster:
-                    description: Whose latest backup or time is meant. In the cluster's own store, by default its own.
+                    description: The cluster whose latest backup or point in time is restored. In the target cluster's own store, defaults to the target cluster.
                     type: string
                     minLength: 1
                     maxLength: 63
                   files:
-                    description: RDB files, append-only files and data folders in the store, or archives of those.
+                    description: 'The files to restore from the store: RDB files, append-only files, data folders, or archives of those.'
                     type: array
                     items:
                       type: string
                     maxItems: 500
                     x-kubernetes-list-type: atomic
                   database:
-                    description: The database that is restored. It arrives as database 0.
+                    description: The number of the source database to restore. Its keys are written to database 0.
                     type: integer
                     format: int32
                     minimum: 0
                     maximum: 2147483647
                   job:
-                    description: The pod that restores. By default, as the cluster's spec.backup.job.
+                    description: Settings for the restore Job's pod. Defaults to the cluster's spec.backup.job.
                     type: object
                     properties:
                       image:
-                        description: An image of Slotwise. By default, the operator's own.
+                        description: A Slotwise image. Defaults to the operator's.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       serviceAccountName:
-                        description: The service account whose identity reaches the store. It needs no RBAC permissions.
+                        description: The service account whose identity is used to access the store. It needs no RBAC permissions.
                         type: string
                         minLength: 1
                         maxLength: 253
                       resources:
-                        description: By default, the pod requests 100m, and has 128Mi and 12Mi for each shard beyond three.
+                        description: CPU and memory of the pod. By default, it requests 100m, and its memory request and limit are 128Mi plus 12Mi for each shard beyond three.
                         type: object
                         properties:
                           limits:
@@ -313,11 +313,11 @@ spec:
                                 - []
                                 - {}
                       scratch:
-                        description: The disk on which a restore replays. By default, its pod requests as much of the node's disk as a server has memory, up to 4Gi.
+                        description: Scratch space for a restore's replay. By default, the pod requests as much ephemeral storage as a server's memory limit, up to 4Gi.
                         type: object
                         properties:
                           size:
-                            description: The pod requests so much ephemeral storage, unless it has a PVC. The more there is, the more shards share one download of the history.
+                            description: The amount of scratch space, requested as ephemeral storage unless claimName is set. With more space, more shards share one download of the history.
                             x-kubernetes-int-or-string: true
                             anyOf:
                             - type: integer
@@ -325,14 +325,14 @@ spec:
                             maximum: 9007199254740991
                             minimum: 0
                           claimName:
-                            description: A PVC in this namespace, in place of the node's disk. It must not be that of a store.
+                            description: A PVC in this namespace to use instead of ephemeral storage. It must not be a store's PVC.
                             type: string
                             minLength: 1
                             maxLength: 253
                         required:
                         - size
                       podLabels:
-                        description: Further labels of the Job and its pod.
+                        description: Additional labels of the Job and its pod.
                         type: object
                         additionalProperties:
                           type: string
@@ -344,7 +344,7 @@ spec:
                           type: string
                         maxProperties: 64
                       env:
-                        description: Further environment variables, such as HTTPS_PROXY.
+                        description: Additional environment variables, such as HTTPS_PROXY.
                         type: array
                         items:
                           description: An environment variable. Set value or valueFrom.
@@ -356,12 +356,12 @@ spec:
                               minLength: 1
                               maxLength: 253
                             value:
-                              description: Its value. Kubernetes expands $(NAME) of earlier variables.
+                              description: The value. Kubernetes expands $(NAME) references to earlier variables.
                               type: string
                               minLength: 0
                               maxLength: 8192
                             valueFrom:
-                              description: Where its value is. Set secretKeyRef or configMapKeyRef.
+                              description: The source of the value. Set secretKeyRef or configMapKeyRef.
                               type: object
                               properties:
                                 secretKeyRef:
@@ -405,13 +405,13 @@ spec:
                         type: object
                         properties:
                           nodeSelector:
-                            description: Labels that the node must carry. By default those of spec.scheduling; {} allows any node.
+                            description: Labels that the node must have. Defaults to those of spec.scheduling; {} allows any node.
                             type: object
                             additionalProperties:
                               type: string
                             maxProperties: 64
                           tolerations:
-                            description: Taints that the pod tolerates, beside those of spec.scheduling.
+                            description: Tolerations, in addition to those of spec.scheduling.
                             type: array
                             items:
                               description: A taint of hosts that a pod tolerates.
@@ -435,7 +435,7 @@ spec:
                                   format: int64
                             maxItems: 64
                           nodeRequirements:
-                            description: What the node's labels must fit, as the matchExpressions of a required node affinity.
+                            description: Requirements on node labels, like the matchExpressions of a required node affinity.
                             type: array
                             items:
                               description: A requirement on one label or field.
@@ -457,52 +457,52 @@ spec:
                               - operator
                             maxItems: 16
                           priorityClassName:
-                            description: The pod's priority class. By default a follower has that of spec.scheduling, and a Job none.
+                            description: The pod's priority class. Defaults to that of spec.scheduling for a follower, and to none for a Job.
                             type: string
                             minLength: 0
                             maxLength: 253
               keys:
-                description: Only keys that match one of these patterns, such as cart:*. Without keys and slots, all keys.
+                description: Patterns of the keys to restore, such as cart:*. If neither keys nor slots is set, all keys are restored.
                 type: array
                 items:
                   type: string
                 maxItems: 64
                 x-kubernetes-list-type: atomic
               slots:
-                description: Only the keys of these slots, such as 0-5460,6000.
+                description: The hash slots whose keys are restored, such as 0-5460,6000.
                 type: string
                 minLength: 1
                 maxLength: 65536
               except:
-                description: Keys that match one of these patterns stay as they are, such as session:*.
+                description: Patterns of the keys to leave unchanged, such as session:*.
                 type: array
                 items:
                   type: string
                 maxItems: 64
                 x-kubernetes-list-type: atomic
               mode:
-                description: What happens to the chosen keys that the cluster has.
+                description: How existing keys are treated. Missing only adds keys, while clients keep working. Exact makes the selected keys match the source, overwriting and deleting as needed, and refuses clients meanwhile.
                 type: string
                 enum:
                 - Missing
                 - Exact
                 default: Missing
               dryRun:
-                description: Whether it only checks the source, and counts what would change.
+                description: Whether to only check the source and count the keys that would change.
                 type: boolean
             required:
             - cluster
             - from
           status:
-            description: How the restore goes.
+            description: The progress and result of the restore.
             type: object
             properties:
               observedGeneration:
-                description: The metadata.generation that this status is about.
+                description: The metadata.generation that this status reflects.
                 type: integer
                 format: int64
               conditions:
-                description: Ready, Reconciling and Stalled, as kstatus has them.
+                description: The conditions Ready, Reconciling and Stalled, which follow the kstatus conventions.
                 type: array
                 items:
                   description: A condition as kstatus and kubectl wait read it.
@@ -535,38 +535,38 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
               state:
-                description: Pending, Checking, AwaitingApproval, Running, Completed or Failed.
+                description: 'The state of the restore: Pending, Checking, AwaitingApproval, Running, Completed or Failed.'
                 type: string
               source:
-                description: The id of the backup or second that is read, or a checksum of the files.
+                description: 'The resolved source: the id of the backup or archived second, or a checksum of the files.'
                 type: string
               except:
-                description: The patterns of spec.except, if the operator knows that field.
+                description: A copy of spec.except, which confirms that this version of the operator supports that field.
                 type: array
                 items:
                   type: string
                 x-kubernetes-list-type: atomic
               added:
-                description: The keys that the cluster lacked at the check.
+                description: The number of keys that were missing from the cluster during the Checking state.
                 type: integer
                 format: int64
               changed:
-                description: The keys that had another value or expiry at the check. 0 in the mode Missing.
+                description: The number of keys whose value or expiry differed from the source during the Checking state. Always 0 in Missing mode.
                 type: integer
                 format: int64
               deleted:
-                description: The chosen keys that only the cluster had at the check. 0 in the mode Missing.
+                description: The number of selected keys that were in the cluster but not in the source during the Checking state. Always 0 in Missing mode.
                 type: integer
                 format: int64
               kept:
-                description: The keys of the source that needed no change at the check.
+                description: The number of the source's keys that needed no change during the Checking state.
                 type: integer
                 format: int64
               approval:
-                description: The value for the annotation slotwise.dev/approve-restore, while the restore waits for it.
+                description: The value to set in the annotation slotwise.dev/approve-restore. Present while the restore awaits approval.
                 type: string
               undoBackup:
-                description: The id of the pinned backup that has the keys from before the restore.
+                description: The id of the pinned backup that an Exact restore takes before it changes any key. Restore that backup to undo the restore.
                 type: string
             default:
               observedGeneration: -1

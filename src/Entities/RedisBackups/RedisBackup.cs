@@ -4,8 +4,8 @@ using Slotwise.Entities.Json;
 namespace Slotwise.Entities;
 
 /// <summary>
-/// One backup of a RedisCluster, into the store of its spec.backup. Apply it to have the backup made. Deleting it
-/// deletes no file.
+/// One backup of a RedisCluster, written to its spec.backup.store. Create the resource to start the backup. Deleting
+/// the resource deletes no files.
 /// </summary>
 [KubernetesEntity(
     Group = RedisClusterLabels.Group, ApiVersion = "v1beta1", Kind = "RedisBackup", PluralName = "redisbackups")]
@@ -21,48 +21,55 @@ public sealed record RedisBackup : KubernetesObject<RedisBackup>, IKubernetesObj
 /// <summary>What to back up.</summary>
 public sealed record RedisBackupSpec
 {
-    /// <summary>A RedisCluster in this namespace.</summary>
+    /// <summary>The name of the RedisCluster to back up, in this namespace.</summary>
     [StringLength(40, MinimumLength = 1)]
     public required string Cluster { get; init; }
 
     /// <summary>
-    /// Whether spec.backup.keep neither counts nor deletes this backup. It can be changed at any time. Deleting the
-    /// resource does not end a pin that a backup has recorded in the store.
+    /// Whether the backup is exempt from retention: spec.backup.keep neither counts nor deletes it. You can change this
+    /// at any time. Once the pin is recorded in the store, deleting the resource does not remove it.
     /// </summary>
     public bool? Pinned { get; init; }
 }
 
-/// <summary>How the backup went.</summary>
+/// <summary>The progress and result of the backup.</summary>
 public sealed record RedisBackupStatus
 {
-    /// <summary>The metadata.generation that this status is about.</summary>
+    /// <summary>The metadata.generation that this status reflects.</summary>
     public long? ObservedGeneration { get; init; }
 
-    /// <summary>Ready, Reconciling and Stalled, as kstatus has them.</summary>
+    /// <summary>The conditions Ready, Reconciling and Stalled, which follow the kstatus conventions.</summary>
     [ListMap("type")]
     public IReadOnlyList<V1Condition> Conditions { get; init => field = value ?? []; } = [];
 
-    /// <summary>Pending, Running, Completed, Failed, or Expired once Slotwise has deleted the files.</summary>
+    /// <summary>
+    /// The state of the backup: Pending, Running, Completed, Failed, or Expired once Slotwise has deleted the files.
+    /// </summary>
     public string? State { get; init; }
 
-    /// <summary>The backup's folder in the store.</summary>
+    /// <summary>The backup's id, which is the name of its folder in the store.</summary>
     public string? Id { get; init; }
 
-    /// <summary>The moment that the backup holds.</summary>
+    /// <summary>The point in time that the backup captures.</summary>
     public DateTimeOffset? TakenAt { get; init; }
 
-    /// <summary>Whether all shards are of one moment. If not, the condition Ready says why.</summary>
+    /// <summary>
+    /// Whether all shards were captured at the same point in time. If not, the Ready condition says why.
+    /// </summary>
     public bool? Consistent { get; init; }
 
-    /// <summary>Records if every record was read back. Checksums for a format that Slotwise cannot parse.</summary>
+    /// <summary>
+    /// How the backup was verified: Records if every record was read back, or Checksums if Slotwise cannot parse the
+    /// format.
+    /// </summary>
     public string? Verified { get; init; }
 
-    /// <summary>The number of keys.</summary>
+    /// <summary>The number of keys in the backup.</summary>
     public long? Keys { get; init; }
 
     /// <summary>The size in the store, such as 1.5 GiB.</summary>
     public string? Size { get; init; }
 
-    /// <summary>How long the copy and the reading back took, such as 12s.</summary>
+    /// <summary>How long it took to write and verify the backup, such as 12s.</summary>
     public string? Duration { get; init; }
 }

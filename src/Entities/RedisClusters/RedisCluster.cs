@@ -4,8 +4,8 @@ using Slotwise.Entities.Json;
 namespace Slotwise.Entities;
 
 /// <summary>
-/// A Redis Cluster: shards of one master and its replicas, which share the 16384 hash slots. Apply it to have the cluster made, change it to have the
-/// cluster changed without losing a key, delete it to have the cluster deleted.
+/// A Redis Cluster whose 16384 hash slots are divided among shards, each with one master and its replicas. The operator
+/// creates the cluster, applies changes without losing keys, and deletes it when this resource is deleted.
 /// </summary>
 /// <remarks>
 /// The summaries of these types are the descriptions of the custom resource's schema, so they are written for the user of the resource.
@@ -23,9 +23,9 @@ public sealed record RedisCluster : IKubernetesObject<RedisCluster>
 
     public V1ObjectMeta Metadata { get; init => field = value ?? new(); } = new();
 
-    /// <summary>What the cluster shall be.</summary>
+    /// <summary>The desired state of the cluster.</summary>
     public required RedisClusterSpec Spec { get; init; }
 
-    /// <summary>What the cluster is, as last observed. Written by the operator alone, and never read back by it.</summary>
+    /// <summary>The last observed state of the cluster. Only the operator writes it, and never reads it back.</summary>
     public RedisClusterStatus? Status { get; init; }
 }

@@ -5,8 +5,8 @@ using Slotwise.Kubernetes.Stored;
 namespace Slotwise.Entities;
 
 /// <summary>
-/// Brings a backup into a running RedisCluster, once. In the mode Exact, or with a source that the cluster has not
-/// made, it waits for the annotation slotwise.dev/approve-restore with the value of status.approval.
+/// A one-time restore into a running RedisCluster. In Exact mode, or if the source is not from this cluster, the
+/// restore waits until you set the annotation slotwise.dev/approve-restore to the value of status.approval.
 /// </summary>
 [KubernetesEntity(
     Group = RedisClusterLabels.Group, ApiVersion = "v1beta1", Kind = "RedisRestore", PluralName = "redisrestores")]
@@ -22,34 +22,41 @@ public sealed record RedisRestore : KubernetesObject<RedisRestore>, IKubernetesO
     public RedisRestoreStatus? Status { get; init; }
 }
 
-/// <summary>What to restore. A change outside from.job ends a running restore, and asks for a new one.</summary>
+/// <summary>
+/// What to restore. Changing any field outside from.job aborts a running restore and requests a new one.
+/// </summary>
 public sealed record RedisRestoreSpec
 {
-    /// <summary>A RedisCluster in this namespace.</summary>
+    /// <summary>The name of the RedisCluster to restore into, in this namespace.</summary>
     [StringLength(40, MinimumLength = 1)]
     public required string Cluster { get; init; }
 
-    /// <summary>Where the keys come from. Set one of backup, id, time and files.</summary>
+    /// <summary>The source of the restore. Set one of backup, id, time and files.</summary>
     public required RedisRestoreSource From { get; init; }
 
-    /// <summary>Only keys that match one of these patterns, such as cart:*. Without keys and slots, all keys.</summary>
+    /// <summary>
+    /// Patterns of the keys to restore, such as cart:*. If neither keys nor slots is set, all keys are restored.
+    /// </summary>
     [MaxEntries(64)]
     [AtomicList]
     public IReadOnlyList<string>? Keys { get; init; }
 
-    /// <summary>Only the keys of these slots, such as 0-5460,6000.</summary>
+    /// <summary>The hash slots whose keys are restored, such as 0-5460,6000.</summary>
     [StringLength(65536, MinimumLength = 1)]
     public string? Slots { get; init; }
 
-    /// <summary>Keys that match one of these patterns stay as they are, such as session:*.</summary>
+    /// <summary>Patterns of the keys to leave unchanged, such as session:*.</summary>
     [MaxEntries(64)]
     [AtomicList]
     public IReadOnlyList<string>? Except { get; init; }
 
-    /// <summary>What happens to the chosen keys that the cluster has.</summary>
+    /// <summary>
+    /// How existing keys are treated. Missing only adds keys, while clients keep working. Exact makes the selected keys
+    /// match the source, overwriting and deleting as needed, and refuses clients meanwhile.
+    /// </summary>
     public RestoreMode Mode { get; init; }
 
-    /// <summary>Whether it only checks the source, and counts what would change.</summary>
+    /// <summary>Whether to only check the source and count the keys that would change.</summary>
     public bool? DryRun { get; init; }
 
     /// <param name="own">The cluster's store.</param>
@@ -84,82 +91,103 @@ public sealed record RedisRestoreSource
 {
     public const string BeforeLoss = "before-loss";
 
-    /// <summary>A RedisBackup in this namespace.</summary>
+    /// <summary>The name of the RedisBackup to restore, in this namespace.</summary>
     [StringLength(253, MinimumLength = 1)]
     public string? Backup { get; init; }
 
-    /// <summary>Where the id, the time or the files lie. By default, the cluster's spec.backup.store.</summary>
+    /// <summary>
+    /// The backup store that id, time or files refers to. Defaults to the cluster's spec.backup.store.
+    /// </summary>
     public BackupStore? Store { get; init; }
 
-    /// <summary>The source's encryption key, if it is not the one that its store or its RedisBackup names.</summary>
+    /// <summary>
+    /// The source's encryption key, if it differs from the one that its store or RedisBackup specifies.
+    /// </summary>
     public SecretKeyReference? EncryptionSecret { get; init; }
 
     /// <summary>
-    /// A backup in the store, as slotwise backup list shows it. Or latest, or before-loss for the last backup or
-    /// archived second from before the cluster lost a shard's keys. These two skip what restores have replaced.
+    /// The id of a backup in the store, as slotwise backup list shows it. Also accepts latest, and before-loss for the
+    /// last backup or archived second before the cluster lost a shard's keys. Both skip data that an earlier restore
+    /// has rolled back.
     /// </summary>
     [StringLength(100, MinimumLength = 1)]
     public string? Id { get; init; }
 
     /// <summary>
-    /// A second of the history in the store, with its zone, such as 2027-01-12T09:41:07Z. Or latest for the newest
-    /// second, or the latest backup if that is newer.
+    /// The point in time to restore, to the second and with a time zone, such as 2027-01-12T09:41:07Z. Also accepts
+    /// latest: the newest archived second, or the latest backup if that is newer.
     /// </summary>
     [StringLength(40, MinimumLength = 1)]
     public string? Time { get; init; }
 
-    /// <summary>Whose latest backup or time is meant. In the cluster's own store, by default its own.</summary>
+    /// <summary>
+    /// The cluster whose latest backup or point in time is restored. In the target cluster's own store, defaults to the
+    /// target cluster.
+    /// </summary>
     [StringLength(63, MinimumLength = 1)]
     public string? Cluster { get; init; }
 
-    /// <summary>RDB files, append-only files and data folders in the store, or archives of those.</summary>
+    /// <summary>
+    /// The files to restore from the store: RDB files, append-only files, data folders, or archives of those.
+    /// </summary>
     [MaxEntries(500)]
     [AtomicList]
     public IReadOnlyList<string>? Files { get; init; }
 
-    /// <summary>The database that is restored. It arrives as database 0.</summary>
+    /// <summary>The number of the source database to restore. Its keys are written to database 0.</summary>
     [Range(0, int.MaxValue)]
     public int? Database { get; init; }
 
-    /// <summary>The pod that restores. By default, as the cluster's spec.backup.job.</summary>
+    /// <summary>Settings for the restore Job's pod. Defaults to the cluster's spec.backup.job.</summary>
     public JobSettings? Job { get; init; }
 }
 
-/// <summary>How the restore goes.</summary>
+/// <summary>The progress and result of the restore.</summary>
 public sealed record RedisRestoreStatus
 {
-    /// <summary>The metadata.generation that this status is about.</summary>
+    /// <summary>The metadata.generation that this status reflects.</summary>
     public long? ObservedGeneration { get; init; }
 
-    /// <summary>Ready, Reconciling and Stalled, as kstatus has them.</summary>
+    /// <summary>The conditions Ready, Reconciling and Stalled, which follow the kstatus conventions.</summary>
     [ListMap("type")]
     public IReadOnlyList<V1Condition> Conditions { get; init => field = value ?? []; } = [];
 
-    /// <summary>Pending, Checking, AwaitingApproval, Running, Completed or Failed.</summary>
+    /// <summary>The state of the restore: Pending, Checking, AwaitingApproval, Running, Completed or Failed.</summary>
     public string? State { get; init; }
 
-    /// <summary>The id of the backup or second that is read, or a checksum of the files.</summary>
+    /// <summary>The resolved source: the id of the backup or archived second, or a checksum of the files.</summary>
     public string? Source { get; init; }
 
-    /// <summary>The patterns of spec.except, if the operator knows that field.</summary>
+    /// <summary>A copy of spec.except, which confirms that this version of the operator supports that field.</summary>
     [AtomicList]
     public IReadOnlyList<string>? Except { get; init; }
 
-    /// <summary>The keys that the cluster lacked at the check.</summary>
+    /// <summary>The number of keys that were missing from the cluster during the Checking state.</summary>
     public long? Added { get; init; }
 
-    /// <summary>The keys that had another value or expiry at the check. 0 in the mode Missing.</summary>
+    /// <summary>
+    /// The number of keys whose value or expiry differed from the source during the Checking state. Always 0 in Missing
+    /// mode.
+    /// </summary>
     public long? Changed { get; init; }
 
-    /// <summary>The chosen keys that only the cluster had at the check. 0 in the mode Missing.</summary>
+    /// <summary>
+    /// The number of selected keys that were in the cluster but not in the source during the Checking state. Always 0
+    /// in Missing mode.
+    /// </summary>
     public long? Deleted { get; init; }
 
-    /// <summary>The keys of the source that needed no change at the check.</summary>
+    /// <summary>The number of the source's keys that needed no change during the Checking state.</summary>
     public long? Kept { get; init; }
 
-    /// <summary>The value for the annotation slotwise.dev/approve-restore, while the restore waits for it.</summary>
+    /// <summary>
+    /// The value to set in the annotation slotwise.dev/approve-restore. Present while the restore awaits approval.
+    /// </summary>
     public string? Approval { get; init; }
 
-    /// <summary>The id of the pinned backup that has the keys from before the restore.</summary>
+    /// <summary>
+    /// The id of the pinned backup that an Exact restore takes before it changes any key. Restore that backup to undo
+    /// the restore.
+    /// </summary>
     public string? UndoBackup { get; init; }
 }

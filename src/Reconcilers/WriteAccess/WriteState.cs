@@ -235,7 +235,7 @@ public sealed class WriteState
                 $"{StablePhrases.AllWritesArrived}, as no chosen key changed in the last seconds",
             SourceWrites.SameReadings => "the chosen keys were the same before and after the last round",
             SourceWrites.LikeExpiry =>
-                $"chosen keys still changed, as they do by expiry, so a client's changes after {until} may be lost",
+                $"selected keys disappeared, possibly by expiry, so a client's changes after {until} may be lost",
             SourceWrites.Seen => $"the source still took writes, so those after {until} may be lost",
             _ => $"it is unknown whether the writers had stopped, so writes after {until} may be lost",
         };

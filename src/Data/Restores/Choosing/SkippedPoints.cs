@@ -90,8 +90,8 @@ public sealed record SkippedPoints(string? WithMoreKeys, string? Newer, string? 
             ? $"the history, {DescribeLastWrite(newer)}"
             : $"{newer}, which has writes until {HistoryTime.Format(newer.WrittenAt)}";
         return newer.WrittenAt > chosen.WrittenAt ? $"{chosen} is older than {other}"
-            : chosen.Origin!.IsPartial ? $"{chosen} goes on from a part of the keys, and the rest is in {other}"
-            : $"{chosen} goes on from {chosen.Origin.Id}, and that is older than {other}";
+            : chosen.Origin!.IsPartial ? $"{chosen} was restored from only some keys, and the rest is in {other}"
+            : $"{chosen} was restored from {chosen.Origin.Id}, and that is older than {other}";
     }
 
     /// <summary>

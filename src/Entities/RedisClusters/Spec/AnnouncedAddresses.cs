@@ -1,6 +1,6 @@
 namespace Slotwise.Entities;
 
-/// <summary>The addresses that servers tell their clients and each other.</summary>
+/// <summary>The addresses that servers announce to clients and to each other.</summary>
 public enum AnnouncedAddresses
 {
     PodAddresses,

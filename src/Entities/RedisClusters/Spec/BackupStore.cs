@@ -1,12 +1,12 @@
 namespace Slotwise.Entities;
 
-/// <summary>Where backups lie. Set one of volume, s3 and azure.</summary>
+/// <summary>Where backups are stored. Set one of volume, s3 and azure.</summary>
 public sealed record BackupStore
 {
-    /// <summary>A PersistentVolumeClaim. It goes with its namespace, and its backups may go with it.</summary>
+    /// <summary>A PVC. Deleting its namespace deletes the PVC, and may delete the backups.</summary>
     public BackupVolume? Volume { get; init; }
 
-    /// <summary>A bucket of S3, or of a store that is compatible with it.</summary>
+    /// <summary>A bucket in S3 or an S3-compatible store.</summary>
     public BackupBucket? S3 { get; init; }
 
     /// <summary>A container of Azure Blob Storage.</summary>
@@ -17,7 +17,7 @@ public sealed record BackupStore
     public string? Prefix { get; init; }
 
     /// <summary>
-    /// The key that encrypts the files. Keep a copy elsewhere: no backup can be read without its key.
+    /// The Secret with the encryption key. Keep a copy elsewhere: no backup can be read without its key.
     /// </summary>
     public SecretKeyReference? EncryptionSecret { get; init; }
 }
@@ -33,7 +33,7 @@ public sealed record BackupVolume
 /// <summary>A bucket for backups.</summary>
 public sealed record BackupBucket
 {
-    /// <summary>The bucket's name. The bucket has to exist.</summary>
+    /// <summary>The name of an existing bucket.</summary>
     [StringLength(63, MinimumLength = 1)]
     public required string Bucket { get; init; }
 
@@ -41,11 +41,13 @@ public sealed record BackupBucket
     [StringLength(253, MinimumLength = 1)]
     public string? Endpoint { get; init; }
 
-    /// <summary>The bucket's region. By default, that of the pod's identity, or else us-east-1.</summary>
+    /// <summary>The bucket's region. Defaults to that of the pod's identity, or else us-east-1.</summary>
     [StringLength(63, MinimumLength = 1)]
     public string? Region { get; init; }
 
-    /// <summary>Whether the bucket is in the path, and not in the hostname. By default true with an endpoint.</summary>
+    /// <summary>
+    /// Whether to use path-style URLs, not the bucket's hostname. Defaults to true if endpoint is set.
+    /// </summary>
     public bool? PathStyle { get; init; }
 
     /// <summary>
@@ -57,8 +59,8 @@ public sealed record BackupBucket
     public SecretReference? CaSecret { get; init; }
 
     /// <summary>
-    /// How the bucket encrypts new files: AES256, aws:kms or aws:kms:dsse. By default aws:kms with kmsKeyId, and else
-    /// the bucket's own default.
+    /// The server-side encryption of new files: AES256, aws:kms or aws:kms:dsse. Defaults to aws:kms if kmsKeyId is
+    /// set, or else to the bucket's default.
     /// </summary>
     [StringLength(63, MinimumLength = 1)]
     public string? ServerSideEncryption { get; init; }
@@ -75,15 +77,15 @@ public sealed record BucketCredentials
     [StringLength(253, MinimumLength = 1)]
     public required string Name { get; init; }
 
-    /// <summary>The key that has the access key's id. By default AWS_ACCESS_KEY_ID.</summary>
+    /// <summary>The Secret key for the access key ID. Defaults to AWS_ACCESS_KEY_ID.</summary>
     [StringLength(63, MinimumLength = 1)]
     public string? AccessKeyIdKey { get; init; }
 
-    /// <summary>The key that has the secret access key. By default AWS_SECRET_ACCESS_KEY.</summary>
+    /// <summary>The Secret key for the secret access key. Defaults to AWS_SECRET_ACCESS_KEY.</summary>
     [StringLength(63, MinimumLength = 1)]
     public string? SecretAccessKeyKey { get; init; }
 
-    /// <summary>The key that has a session token. By default AWS_SESSION_TOKEN, if the Secret has that.</summary>
+    /// <summary>The Secret key for a session token. Defaults to AWS_SESSION_TOKEN, if present.</summary>
     [StringLength(63, MinimumLength = 1)]
     public string? SessionTokenKey { get; init; }
 }
@@ -91,7 +93,7 @@ public sealed record BucketCredentials
 /// <summary>A container for backups.</summary>
 public sealed record BackupContainer
 {
-    /// <summary>The container's name. The container has to exist.</summary>
+    /// <summary>The name of an existing container.</summary>
     [StringLength(63, MinimumLength = 1)]
     public required string Container { get; init; }
 
@@ -113,7 +115,7 @@ public sealed record ContainerCredentials
     [StringLength(253, MinimumLength = 1)]
     public required string Name { get; init; }
 
-    /// <summary>The key that has the connection string. By default AZURE_STORAGE_CONNECTION_STRING.</summary>
+    /// <summary>The Secret key for the connection string. Defaults to AZURE_STORAGE_CONNECTION_STRING.</summary>
     [StringLength(63, MinimumLength = 1)]
     public string? ConnectionStringKey { get; init; }
 }

@@ -17,15 +17,15 @@ public sealed record PodVariable
     [StringLength(253, MinimumLength = 1)]
     public required string Name { get; init; }
 
-    /// <summary>Its value. Kubernetes expands $(NAME) of earlier variables.</summary>
+    /// <summary>The value. Kubernetes expands $(NAME) references to earlier variables.</summary>
     [StringLength(8192)]
     public string? Value { get; init; }
 
-    /// <summary>Where its value is. Set secretKeyRef or configMapKeyRef.</summary>
+    /// <summary>The source of the value. Set secretKeyRef or configMapKeyRef.</summary>
     public PodVariableSource? ValueFrom { get; init; }
 }
 
-/// <summary>Where the value of a variable is.</summary>
+/// <summary>The source of a variable's value.</summary>
 public sealed record PodVariableSource
 {
     /// <summary>A key of a Secret.</summary>
@@ -38,19 +38,21 @@ public sealed record PodVariableSource
 /// <summary>Where the pod of a Job or of a follower may run.</summary>
 public sealed record PodPlacement
 {
-    /// <summary>Labels that the node must carry. By default those of spec.scheduling; {} allows any node.</summary>
+    /// <summary>Labels that the node must have. Defaults to those of spec.scheduling; {} allows any node.</summary>
     [MaxEntries(64)]
     public IReadOnlyDictionary<string, string>? NodeSelector { get; init; }
 
-    /// <summary>Taints that the pod tolerates, beside those of spec.scheduling.</summary>
+    /// <summary>Tolerations, in addition to those of spec.scheduling.</summary>
     [MaxEntries(64)]
     public IReadOnlyList<V1Toleration>? Tolerations { get; init; }
 
-    /// <summary>What the node's labels must fit, as the matchExpressions of a required node affinity.</summary>
+    /// <summary>Requirements on node labels, like the matchExpressions of a required node affinity.</summary>
     [MaxEntries(16)]
     public IReadOnlyList<V1NodeSelectorRequirement>? NodeRequirements { get; init; }
 
-    /// <summary>The pod's priority class. By default a follower has that of spec.scheduling, and a Job none.</summary>
+    /// <summary>
+    /// The pod's priority class. Defaults to that of spec.scheduling for a follower, and to none for a Job.
+    /// </summary>
     [StringLength(253)]
     public string? PriorityClassName { get; init; }
 }

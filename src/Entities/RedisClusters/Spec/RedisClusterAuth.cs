@@ -4,23 +4,26 @@ using System.Text.Json.Serialization;
 namespace Slotwise.Entities;
 
 /// <summary>
-/// The password of the user default, as whom clients are logged in that name no user. It is switched on, changed and switched off on running servers:
-/// no pod is restarted and no connection ends.
+/// The password of the default user, which clients use unless they send a user name. Enabling, changing or disabling it
+/// restarts no pod and closes no connection.
 /// </summary>
 public sealed record RedisClusterAuth
 {
     /// <summary>
-    /// Whether clients need the password. A cluster that served without one goes on doing so for gracePeriod; clients that give the user name default
-    /// with the password can log in from the first moment on.
+    /// Whether clients must authenticate. A cluster that had no password still accepts clients without one for
+    /// gracePeriod. Clients that send the user name default with the password can authenticate immediately.
     /// </summary>
     public bool Enabled { get; init; }
 
-    /// <summary>Where the password is. Without it one is generated into the Secret NAME-auth, key password; delete that Secret to get another one.</summary>
+    /// <summary>
+    /// The Secret with the password. If unset, a password is generated into the Secret NAME-auth, key password; delete
+    /// that Secret to rotate it.
+    /// </summary>
     public SecretKeyReference? PasswordSecret { get; init; }
 
     /// <summary>
-    /// How long old passwords, those of spec.users too, are accepted after they were replaced, such as 0s, 90s, 10m or 1h30m. Applications need that time to get
-    /// the new one.
+    /// How long a replaced password stays valid, such as 0s, 90s, 10m or 1h30m, so that applications can pick up the
+    /// new one. Also applies to spec.users.
     /// </summary>
     [StringLength(16, MinimumLength = 2)]
     [RegularExpression(

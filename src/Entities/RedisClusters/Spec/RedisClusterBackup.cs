@@ -2,27 +2,32 @@ using Cronos;
 
 namespace Slotwise.Entities;
 
-/// <summary>Where backups go, when they are made, and which stay.</summary>
+/// <summary>The store, schedule and retention of backups.</summary>
 public sealed record RedisClusterBackup
 {
-    /// <summary>Where backups go. Set one of volume, s3 and azure.</summary>
+    /// <summary>Where backups are stored. Set one of volume, s3 and azure.</summary>
     public required BackupStore Store { get; init; }
 
-    /// <summary>Five fields of cron, such as "0 3 * * *". Without it, only a RedisBackup makes a backup.</summary>
+    /// <summary>
+    /// A five-field cron schedule, such as "0 3 * * *". If unset, only a RedisBackup triggers a backup.
+    /// </summary>
     [StringLength(200, MinimumLength = 1)]
     public string? Schedule { get; init; }
 
-    /// <summary>The zone of the schedule, such as Europe/Berlin. By default UTC.</summary>
+    /// <summary>The schedule's time zone, such as Europe/Berlin. Defaults to UTC.</summary>
     [StringLength(64, MinimumLength = 1)]
     public string? TimeZone { get; init; }
 
-    /// <summary>A backup stays while either limit keeps it, and the newest always. Without limits, all stay.</summary>
+    /// <summary>
+    /// Backup retention: a backup is kept while either limit covers it. The newest is always kept. Without limits, all
+    /// are kept.
+    /// </summary>
     public BackupsToKeep? Keep { get; init; }
 
-    /// <summary>Archives every write to the store, so that any second can be restored.</summary>
+    /// <summary>Archives every write to the store, for point-in-time recovery to any second.</summary>
     public ContinuousBackup? Continuous { get; init; }
 
-    /// <summary>The pod that makes a backup, and that of the archiver.</summary>
+    /// <summary>Pod settings for backup Jobs and the archiver.</summary>
     public JobSettings? Job { get; init; }
 
     /// <summary>The schedule's first time after that one; null without a valid schedule.</summary>
@@ -33,50 +38,53 @@ public sealed record RedisClusterBackup
             : null;
 }
 
-/// <summary>The history of a cluster's writes.</summary>
+/// <summary>Continuous archiving of a cluster's writes.</summary>
 public sealed record ContinuousBackup
 {
-    /// <summary>Whether an archiver runs. Switching it off deletes no file.</summary>
+    /// <summary>Whether the archiver runs. Disabling it deletes no files.</summary>
     public required bool Enabled { get; init; }
 
-    /// <summary>For how many days a second can be restored. By default 7.</summary>
+    /// <summary>The point-in-time recovery window, in days. Defaults to 7.</summary>
     [Range(1, 365)]
     public int? Days { get; init; }
 }
 
-/// <summary>Which backups stay.</summary>
+/// <summary>Backup retention.</summary>
 public sealed record BackupsToKeep
 {
-    /// <summary>So many of the newest backups.</summary>
+    /// <summary>Number of most recent backups to keep.</summary>
     [Range(1, 10000)]
     public int? Last { get; init; }
 
-    /// <summary>The backups of so many days.</summary>
+    /// <summary>Number of days to keep backups.</summary>
     [Range(1, 36500)]
     public int? Days { get; init; }
 }
 
-/// <summary>The pod of a Job that carries keys.</summary>
+/// <summary>Pod settings for a backup or restore Job.</summary>
 public sealed record JobSettings : IPodSettings
 {
-    /// <summary>An image of Slotwise. By default, the operator's own.</summary>
+    /// <summary>A Slotwise image. Defaults to the operator's.</summary>
     [StringLength(1024, MinimumLength = 1)]
     public string? Image { get; init; }
 
-    /// <summary>The service account whose identity reaches the store. It needs no RBAC permissions.</summary>
+    /// <summary>The service account whose identity is used to access the store. It needs no RBAC permissions.</summary>
     [StringLength(253, MinimumLength = 1)]
     public string? ServiceAccountName { get; init; }
 
-    /// <summary>By default, the pod requests 100m, and has 128Mi and 12Mi for each shard beyond three.</summary>
+    /// <summary>
+    /// CPU and memory of the pod. By default, it requests 100m, and its memory request and limit are 128Mi plus 12Mi
+    /// for each shard beyond three.
+    /// </summary>
     public V1ResourceRequirements? Resources { get; init; }
 
     /// <summary>
-    /// The disk on which a restore replays. By default, its pod requests as much of the node's disk as a server has
-    /// memory, up to 4Gi.
+    /// Scratch space for a restore's replay. By default, the pod requests as much ephemeral storage as a server's
+    /// memory limit, up to 4Gi.
     /// </summary>
     public JobScratch? Scratch { get; init; }
 
-    /// <summary>Further labels of the Job and its pod.</summary>
+    /// <summary>Additional labels of the Job and its pod.</summary>
     [MaxEntries(64)]
     public IReadOnlyDictionary<string, string>? PodLabels { get; init; }
 
@@ -84,7 +92,7 @@ public sealed record JobSettings : IPodSettings
     [MaxEntries(64)]
     public IReadOnlyDictionary<string, string>? PodAnnotations { get; init; }
 
-    /// <summary>Further environment variables, such as HTTPS_PROXY.</summary>
+    /// <summary>Additional environment variables, such as HTTPS_PROXY.</summary>
     [MaxEntries(64)]
     [ListMap("name")]
     public IReadOnlyList<PodVariable>? Env { get; init; }
@@ -97,12 +105,12 @@ public sealed record JobSettings : IPodSettings
 public sealed record JobScratch
 {
     /// <summary>
-    /// The pod requests so much ephemeral storage, unless it has a PVC. The more there is, the more shards share one
-    /// download of the history.
+    /// The amount of scratch space, requested as ephemeral storage unless claimName is set. With more space, more
+    /// shards share one download of the history.
     /// </summary>
     public required Quantity Size { get; init; }
 
-    /// <summary>A PVC in this namespace, in place of the node's disk. It must not be that of a store.</summary>
+    /// <summary>A PVC in this namespace to use instead of ephemeral storage. It must not be a store's PVC.</summary>
     [StringLength(253, MinimumLength = 1)]
     public string? ClaimName { get; init; }
 }

@@ -5,63 +5,66 @@ using Slotwise.Entities.Validation;
 
 namespace Slotwise.Entities;
 
-/// <summary>The Redis whose keys a cluster copies and keeps up with. Set address or cluster.</summary>
+/// <summary>The source Redis that the cluster replicates. Set address or cluster.</summary>
 public sealed record RedisClusterFollow : IPodSettings
 {
     /// <summary>
-    /// HOST:PORT of one server, of a Sentinel, or of any server of a cluster. The default port is 6379. It may be a
-    /// URL without credentials, such as redis://old:6379/1, whose path is the database. rediss:// switches TLS on.
+    /// The source's HOST:PORT: a standalone server, a Sentinel, or any server of a cluster. The default port is 6379.
+    /// It may be a URL without credentials, such as redis://old:6379/1, whose path is the database. rediss:// enables
+    /// TLS.
     /// </summary>
     [StringLength(300, MinimumLength = 1)]
     public string? Address { get; init; }
 
     /// <summary>
-    /// A RedisCluster in this namespace. Its address, password and CA certificates are found automatically.
+    /// A source RedisCluster in this namespace. Its address, password and CA certificates are found automatically.
     /// </summary>
     [StringLength(40, MinimumLength = 1)]
     public string? Cluster { get; init; }
 
     /// <summary>
-    /// The database that moves. It arrives as database 0, and the others stay behind. Without it, keys outside
-    /// database 0 stop the move.
+    /// The source database to copy into database 0. Other databases are skipped. If unset, keys outside database 0 stop
+    /// the migration.
     /// </summary>
     [Range(0, int.MaxValue)]
     public int? Database { get; init; }
 
-    /// <summary>Only keys that match one of these patterns move, such as cart:*. By default, all keys move.</summary>
+    /// <summary>Patterns of the keys to copy, such as cart:*. By default, all keys are copied.</summary>
     [MaxEntries(64)]
     [AtomicList]
     public IReadOnlyList<string>? Keys { get; init; }
 
-    /// <summary>The user on the source. By default, the user default.</summary>
+    /// <summary>The ACL user on the source. If unset, the default user.</summary>
     [StringLength(256, MinimumLength = 1)]
     public string? User { get; init; }
 
-    /// <summary>That user's password.</summary>
+    /// <summary>The Secret with the source user's password.</summary>
     public SecretKeyReference? PasswordSecret { get; init; }
 
-    /// <summary>Switches TLS on. With {}, public CA certificates are trusted.</summary>
+    /// <summary>Enables TLS to the source. With {}, public CA certificates are trusted.</summary>
     public FollowTls? Tls { get; init; }
 
-    /// <summary>For a Sentinel that watches several masters, or has a password of its own.</summary>
+    /// <summary>Settings for a Sentinel that monitors several masters, or has its own password.</summary>
     public FollowSentinel? Sentinel { get; init; }
 
     /// <summary>
-    /// Switches over, which cannot be taken back. CloseSource makes the source refuse writes, and loses none.
-    /// WritersStopped confirms that nobody writes to a source that cannot be kept read-only; writes are blocked as far
-    /// as it allows. With database or keys, it confirms that for the chosen keys only, and blocks no writes.
-    /// Force opens the cluster at once, and leaves the source alone: what has not arrived is lost.
+    /// Starts the switchover, which cannot be undone. CloseSource makes the source read-only, and loses no write.
+    /// WritersStopped confirms that nobody writes to a source that cannot be kept read-only; writes are still blocked
+    /// where possible. With database or keys, it confirms that for the selected keys only, and blocks no writes. Force
+    /// makes the cluster writable immediately, and does not touch the source: writes not yet copied are lost.
     /// </summary>
     public Promotion? Promote { get; init; }
 
-    /// <summary>The follower's image of Slotwise. By default, the operator's own.</summary>
+    /// <summary>The follower's Slotwise image. Defaults to the operator's.</summary>
     [StringLength(1024, MinimumLength = 1)]
     public string? Image { get; init; }
 
-    /// <summary>By default, the follower requests 250m and has 256Mi.</summary>
+    /// <summary>
+    /// CPU and memory of the follower. By default, it requests 250m, and its memory request and limit are 256Mi.
+    /// </summary>
     public V1ResourceRequirements? Resources { get; init; }
 
-    /// <summary>Further labels of the follower's pod, as the source's network policy may need them.</summary>
+    /// <summary>Additional labels of the follower's pod, such as for the source's network policy.</summary>
     [MaxEntries(64)]
     public IReadOnlyDictionary<string, string>? PodLabels { get; init; }
 
@@ -69,7 +72,7 @@ public sealed record RedisClusterFollow : IPodSettings
     [MaxEntries(64)]
     public IReadOnlyDictionary<string, string>? PodAnnotations { get; init; }
 
-    /// <summary>Further environment variables.</summary>
+    /// <summary>Additional environment variables.</summary>
     [MaxEntries(64)]
     [ListMap("name")]
     public IReadOnlyList<PodVariable>? Env { get; init; }
@@ -114,29 +117,32 @@ public sealed record RedisClusterFollow : IPodSettings
 /// <summary>How a follower encrypts its connections to the source.</summary>
 public sealed record FollowTls
 {
-    /// <summary>The CA certificates of the source's certificates.</summary>
+    /// <summary>The CA certificates that verify the source's certificates.</summary>
     public RootsReference? CaSecret { get; init; }
 
     /// <summary>A Secret with tls.crt and tls.key, for a source that asks clients for a certificate.</summary>
     public SecretReference? CertificateSecret { get; init; }
 
-    /// <summary>The name that all servers prove. By default each server's own name, or else that in address.</summary>
+    /// <summary>
+    /// The name to verify in every source server's certificate. Defaults to each server's own hostname, or else the
+    /// host in address.
+    /// </summary>
     [StringLength(253, MinimumLength = 1)]
     public string? ServerName { get; init; }
 }
 
-/// <summary>What a Sentinel is asked, and how.</summary>
+/// <summary>Settings for a source behind Sentinel.</summary>
 public sealed record FollowSentinel
 {
-    /// <summary>The name under which it watches the master.</summary>
+    /// <summary>The name under which the Sentinel monitors the master.</summary>
     [StringLength(256, MinimumLength = 1)]
     public string? MasterName { get; init; }
 
-    /// <summary>The Sentinel's own password.</summary>
+    /// <summary>The Secret with the Sentinel's own password.</summary>
     public SecretKeyReference? PasswordSecret { get; init; }
 }
 
-/// <summary>How a cluster stops following.</summary>
+/// <summary>How a standby is promoted.</summary>
 public enum Promotion
 {
     CloseSource,

@@ -1,6 +1,6 @@
 namespace Slotwise.Entities;
 
-/// <summary>An exporter of metrics beside every server.</summary>
+/// <summary>A metrics exporter sidecar for every server.</summary>
 public sealed record RedisClusterMetrics
 {
     /// <summary>A release that changes it needs an entry in TemplateVersions, or its upgrade would replace pods.</summary>
@@ -18,18 +18,24 @@ public sealed record RedisClusterMetrics
     /// <summary>Whether every pod runs an exporter.</summary>
     public bool Enabled { get; init; }
 
-    /// <summary>The image of redis_exporter, by default quay.io/oliver006/redis_exporter:v1.88.0. Use 1.83 or later: older versions cannot switch off their endpoint /scrape.</summary>
+    /// <summary>
+    /// The redis_exporter image, by default quay.io/oliver006/redis_exporter:v1.88.0. Use 1.83 or later: older versions
+    /// cannot disable their /scrape endpoint.
+    /// </summary>
     [StringLength(1024, MinimumLength = 1)]
     public string? Image { get; init; }
 
-    /// <summary>The port on which the exporter serves /metrics by plain HTTP, 1024 to 65535. The servers use 6379 to 6381, and one of 20000 to 29999.</summary>
+    /// <summary>
+    /// The port on which the exporter serves /metrics over plain HTTP, 1024 to 65535. The servers use 6379 to 6381, and
+    /// one port from 20000 to 29999.
+    /// </summary>
     [Range(1024, 65535)]
     public int Port { get; set; } = 9121;
 
     /// <summary>
-    /// CPU and memory of each exporter. By default it requests 10m and 32Mi, and is limited to 128Mi. Where
-    /// spec.resources limits the processor, both its requests and its limits are 100m and 128Mi, so that a Guaranteed
-    /// pod stays one.
+    /// CPU and memory of each exporter. Defaults to requests of 10m and 32Mi, and a limit of 128Mi. If spec.resources
+    /// has a CPU limit, requests and limits both default to 100m and 128Mi, so that a Guaranteed pod keeps its QoS
+    /// class.
     /// </summary>
     public V1ResourceRequirements? Resources { get; init; }
 }

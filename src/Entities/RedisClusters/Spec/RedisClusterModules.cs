@@ -1,17 +1,17 @@
 namespace Slotwise.Entities;
 
-/// <summary>The modules that every server loads. A module is known by the name of its file.</summary>
+/// <summary>The modules that every server loads. A module is identified by its file name.</summary>
 public sealed record RedisClusterModules
 {
     /// <summary>
-    /// Loads the modules that the image brings, as its entrypoint would: those in /usr/local/lib/redis/modules
+    /// Loads the modules bundled with the image, as its entrypoint would: those in /usr/local/lib/redis/modules
     /// (redis:8) and /usr/lib/valkey (valkey-bundle).
     /// </summary>
     public bool FromImage { get; init; }
 
     /// <summary>
-    /// Modules to load, in this order and after those of the image. An entry replaces the image's module with the same
-    /// file name, and so gives that module arguments.
+    /// Modules to load, in this order, after those of the image. An entry replaces the image's module with the same
+    /// file name: use this to pass it arguments.
     /// </summary>
     [MaxEntries(16)]
     [AtomicList]
@@ -26,16 +26,16 @@ public sealed record RedisClusterModule
     public required string Path { get; init; }
 
     /// <summary>
-    /// The module's arguments, one word each: without spaces, quotes, backslashes and $. Everybody who may read pods
-    /// can read them.
+    /// The module's arguments, one word each, without spaces, quotes, backslashes or $. Anyone who can read pods can
+    /// see them.
     /// </summary>
     [MaxEntries(32)]
     [AtomicList]
     public IReadOnlyList<string> Args { get; init => field = value ?? []; } = [];
 
     /// <summary>
-    /// What TYPE answers for the module's keys. Such keys then do not keep another module from being removed. The
-    /// modules of the official images need no entry.
+    /// The module's key types, as TYPE returns them. Keys of these types do not block the removal of another module.
+    /// The modules of the official images need no entry.
     /// </summary>
     [MaxEntries(16)]
     [AtomicList]

@@ -1,23 +1,23 @@
 namespace Slotwise.Entities;
 
-/// <summary>Who may connect to the pods. Each list has the entries of a NetworkPolicy's from.</summary>
+/// <summary>The peers that may connect to the pods. Each list has the format of a NetworkPolicy's from field.</summary>
 public sealed record RedisClusterNetworkPolicy
 {
     /// <summary>
-    /// With false, the operator makes no NetworkPolicy, and every pod may reach the gossip port unless a policy of your
-    /// own closes it. Default true.
+    /// Whether the operator creates a NetworkPolicy. Defaults to true. If false, every pod can reach the cluster bus
+    /// port unless your own policy blocks it.
     /// </summary>
     public bool? Enabled { get; init; }
 
     /// <summary>
-    /// Who may reach the servers. Without the list everybody may. An empty list leaves it to your own policies.
+    /// The peers that may connect to the servers. If unset, all may. An empty list leaves it to your own policies.
     /// </summary>
     [MaxEntries(64)]
     [AtomicList]
     public IReadOnlyList<V1NetworkPolicyPeer>? Clients { get; init; }
 
     /// <summary>
-    /// Who may reach the exporters. Without the list everybody may. An empty list leaves it to your own policies.
+    /// The peers that may connect to the exporters. If unset, all may. An empty list leaves it to your own policies.
     /// </summary>
     [MaxEntries(64)]
     [AtomicList]

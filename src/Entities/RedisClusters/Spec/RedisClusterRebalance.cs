@@ -6,14 +6,15 @@ namespace Slotwise.Entities;
 public sealed record RedisClusterRebalance
 {
     /// <summary>
-    /// Auto moves slots whenever shards differ by more than the tolerance. Manual only empties shards that are to be removed: what else would be moved is shown in the
-    /// condition Balanced, and moved once the annotation slotwise.dev/approve-rebalance names that plan.
+    /// Whether rebalancing needs approval. Auto moves slots whenever shards differ by more than the tolerance. Manual
+    /// only drains shards that are being removed. It shows other moves in the condition Balanced, and runs them once
+    /// the annotation slotwise.dev/approve-rebalance has that plan's id.
     /// </summary>
     public RebalanceMode Mode { get; init; }
 
     /// <summary>
-    /// What the shards get equal parts of: the number of Slots, which is the default, their Memory, or their Load.
-    /// Memory and Load move slots when a shard stays more than 10 % from the mean. Load needs Valkey 8 or Redis 8.2.
+    /// What is balanced across shards: the number of Slots (the default), Memory or Load. Memory and Load move slots
+    /// when a shard stays more than 10 % from the mean. Load needs Valkey 8 or Redis 8.2.
     /// </summary>
     public RebalanceMeasure? By { get; init; }
 
@@ -21,20 +22,22 @@ public sealed record RedisClusterRebalance
     public RebalanceMeasure Measure => By ?? RebalanceMeasure.Slots;
 
     /// <summary>
-    /// Moves that run at a time, each from another shard, 1 to 50. More is faster and takes more of the servers' time.
+    /// Maximum number of concurrent slot migrations, each from a different shard, 1 to 50. More is faster, but puts
+    /// more load on the servers.
     /// </summary>
     [Range(1, 50)]
     public int MaxParallelMoves { get; set; } = 4;
 
     /// <summary>
-    /// How far the slots of a shard may be from the mean before any are moved, in percent of the mean, 0 to 50. Once some move, all shards get their exact share;
-    /// an empty shard is always filled. It applies only to a balance by Slots.
+    /// How far a shard's slot count may deviate from the mean before a rebalance starts, in percent of the mean, 0 to
+    /// 50. A rebalance gives every shard its exact share. An empty shard is always filled. Applies only to balancing by
+    /// Slots.
     /// </summary>
     [Range(0, 50)]
     public int TolerancePercent { get; set; } = 2;
 }
 
-/// <summary>Who decides that slots move.</summary>
+/// <summary>Whether rebalancing needs approval.</summary>
 public enum RebalanceMode
 {
     Auto,

@@ -1,25 +1,27 @@
 namespace Slotwise.Entities;
 
-/// <summary>What the operator may do by itself when masters or slots are lost.</summary>
+/// <summary>How the operator recovers from lost masters or slots.</summary>
 public sealed record RedisClusterRecovery
 {
     /// <summary>
-    /// When so many masters are gone that no vote is possible. Auto promotes a replica without a vote, only once it is
-    /// proven that the old master has ended, or that a lost half of four or more masters has stopped its writes;
-    /// with 1 or 2 shards this is the only failover there is. Manual reports it and waits.
+    /// What happens when too few masters are left to elect a replica. Auto promotes one without an election, but only
+    /// with proof that the old master has terminated, or that a lost half of four or more masters has stopped taking
+    /// writes. With 1 or 2 shards, this is the only kind of failover. Manual reports the problem and waits.
     /// </summary>
     public QuorumLossPolicy QuorumLoss { get; init; }
 
     /// <summary>
-    /// When slots are lost, because every copy of their keys is gone. Manual reports it and waits, so that the volumes may be brought back.
-    /// Reassign serves the slots again, empty. Without storage nothing can be brought back, and they are served again in any case.
+    /// What happens to slots when every copy of their keys is lost. Manual reports it and waits, so that you can
+    /// recover the volumes. Reassign serves the slots again, empty. Without storage, nothing can be recovered, so the
+    /// slots are always reassigned.
     /// </summary>
     public LostSlotsPolicy LostSlots { get; init; }
 
     /// <summary>
-    /// When a master's node loses power or its network. Standard, the default, waits for cluster-node-timeout. Fast
-    /// promotes a replica within 5 s, and a cut-off master stops taking writes within 3 s. The price of Fast: a master
-    /// that loses its last replica refuses writes until the operator reacts. A change restarts no pod.
+    /// How a master is replaced when its node loses power or network. Standard, the default, waits for
+    /// cluster-node-timeout. Fast promotes a replica within 5 s, and a partitioned master stops taking writes within 3
+    /// s. But with Fast, a master that loses its last replica refuses writes until the operator reacts. A change
+    /// restarts no pod.
     /// </summary>
     public NodeLossPolicy? NodeLoss { get; init; }
 }
@@ -38,7 +40,7 @@ public enum QuorumLossPolicy
     Manual,
 }
 
-/// <summary>What is done about slots whose keys are gone.</summary>
+/// <summary>What happens to slots whose keys are lost.</summary>
 public enum LostSlotsPolicy
 {
     Manual,

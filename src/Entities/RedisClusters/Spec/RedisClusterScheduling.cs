@@ -1,6 +1,6 @@
 namespace Slotwise.Entities;
 
-/// <summary>Where the pods may run. A change replaces the pods, except one of respread.</summary>
+/// <summary>Where the pods may run. Changing any field except respread replaces the pods.</summary>
 public sealed record RedisClusterScheduling
 {
     /// <summary>Labels that a node must carry.</summary>
@@ -11,10 +11,10 @@ public sealed record RedisClusterScheduling
     [MaxEntries(64)]
     public IReadOnlyList<V1Toleration>? Tolerations { get; init; }
 
-    /// <summary>Affinity and anti-affinity to nodes and pods, beside what the fields hosts and zones ask for.</summary>
+    /// <summary>Node and pod affinity and anti-affinity, in addition to the rules from hosts and zones.</summary>
     public V1Affinity? Affinity { get; init; }
 
-    /// <summary>Topology spread constraints, beside what the fields hosts and zones ask for.</summary>
+    /// <summary>Topology spread constraints, in addition to the rules from hosts and zones.</summary>
     [MaxEntries(16)]
     public IReadOnlyList<V1TopologySpreadConstraint>? TopologySpreadConstraints { get; init; }
 
@@ -23,20 +23,22 @@ public sealed record RedisClusterScheduling
     public string? PriorityClassName { get; init; }
 
     /// <summary>
-    /// Whether pods of one shard are kept on different nodes: if possible, always (a pod waits until a node is free),
-    /// or not.
+    /// Whether a shard's pods run on different nodes: Preferred (if possible), Required (a pod stays Pending until a
+    /// node is free) or None.
     /// </summary>
     public Spread Hosts { get; init; }
 
     /// <summary>
-    /// Whether pods of one shard are kept in different zones: if possible, always (a pod waits until a zone is free),
-    /// or not. Unless this is None or you give a spread constraint for zones, all pods prefer the emptiest zone.
+    /// Whether a shard's pods run in different zones: Preferred (if possible), Required (a pod stays Pending until a
+    /// zone is free) or None. Unless this is None or you set a spread constraint for zones, all pods prefer the
+    /// emptiest zone.
     /// </summary>
     public Spread Zones { get; init; }
 
     /// <summary>
-    /// Whether the cluster is spread again when nothing else is to be done. Masters that share a node or a zone hand
-    /// over. If that cannot make the cluster survive the loss of any node or zone, replicas move.
+    /// Whether the operator spreads masters across nodes and zones again when it has no other work. Masters that share
+    /// a node or a zone hand over to replicas. If the cluster still could not survive the loss of any one node or zone,
+    /// replicas are rescheduled.
     /// </summary>
     public bool Respread { get; set; } = true;
 }

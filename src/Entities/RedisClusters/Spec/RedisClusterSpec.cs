@@ -4,7 +4,9 @@ using Slotwise.Entities.Json;
 
 namespace Slotwise.Entities;
 
-/// <summary>What the cluster shall be. Every field may be changed at any time unless it says otherwise.</summary>
+/// <summary>
+/// The desired state of the cluster. Every field may be changed at any time unless it says otherwise.
+/// </summary>
 public sealed record RedisClusterSpec
 {
     /// <summary>How many replicas a master may have.</summary>
@@ -13,61 +15,68 @@ public sealed record RedisClusterSpec
     public const int MaxShards = 500;
 
     /// <summary>
-    /// Number of shards, 1 to 500; the scale subresource sets it. More shards are added and filled, fewer are emptied and removed from the highest index down,
-    /// without losing a key. With 1 or 2 shards there is no majority of masters to vote when one fails, see recovery.quorumLoss.
-    /// shards x (1 + replicasPerShard) must not exceed 1000, the size up to which the gossip of Redis Cluster is sound.
+    /// Number of shards, 1 to 500; the scale subresource sets it. Scaling out moves slots to the new shards. Scaling in
+    /// drains and removes shards from the highest index down. No key is lost. With 1 or 2 shards, a master's failure
+    /// leaves no majority for an election: see recovery.quorumLoss. shards x (1 + replicasPerShard) must not exceed
+    /// 1000, the limit for Redis Cluster's gossip.
     /// </summary>
     [Range(1, MaxShards)]
     public required int Shards { get; init; }
 
     /// <summary>
-    /// Lets the operator choose the number of shards; shards is then only the number to begin with. It needs a memory
-    /// limit. When this field is removed, the shards stay until shards is changed.
+    /// Lets the operator scale the number of shards; shards is then only the initial number. It needs a memory limit.
+    /// If you remove this field, the cluster keeps its size until you change shards.
     /// </summary>
     public RedisClusterAutoscaling? Autoscaling { get; init; }
 
     /// <summary>
-    /// Number of replicas of each master, 0 to 5. With 0, a pod that ends takes its slots away until it is back, and without storage the keys in them are lost.
+    /// Number of replicas of each master, 0 to 5. With 0, a shard's slots are unavailable while its pod is down, and
+    /// without storage their keys are lost.
     /// </summary>
     [Range(0, MaxReplicasPerShard)]
     public int ReplicasPerShard { get; set; } = 1;
 
     /// <summary>
-    /// The server's image, such as docker.io/library/redis:7.2: Redis 7.0 to 8.x or Valkey 7.2 to 9. It has no default, because a default that moved on with
-    /// the operator would restart every cluster that relied on it. A change replaces the pods one shard at a time, replicas first, each master after it handed over.
+    /// The server image, such as docker.io/library/redis:7.2: Redis 7.0 to 8.x or Valkey 7.2 to 9. There is no default,
+    /// so that an operator upgrade cannot change it and restart clusters. A change replaces the pods one shard at a
+    /// time: replicas first, then the master after a handover.
     /// </summary>
     [StringLength(1024, MinimumLength = 1)]
     public required string Image { get; init; }
 
-    /// <summary>When the image is pulled. By default Kubernetes decides: Always for the tag latest, else IfNotPresent.</summary>
+    /// <summary>
+    /// The image pull policy. By default, Kubernetes decides: Always for the tag latest, otherwise IfNotPresent.
+    /// </summary>
     public ImagePullPolicy? ImagePullPolicy { get; init; }
 
-    /// <summary>Secrets of the namespace with which the image is pulled.</summary>
+    /// <summary>Secrets in this namespace for pulling the image.</summary>
     [MaxEntries(16)]
     [ListMap("name")]
     public IReadOnlyList<SecretReference> ImagePullSecrets { get; init => field = value ?? []; } = [];
 
     /// <summary>
     /// CPU and memory of each server. Set a memory limit: maxmemory is derived from it, and without one a server may
-    /// grow until it is OOM-killed. A change resizes the running pods where Kubernetes can do that, and else replaces
-    /// them.
+    /// grow until it is OOM-killed. A change resizes the pods in place if Kubernetes can, and otherwise replaces them.
     /// </summary>
     public V1ResourceRequirements Resources { get; init => field = value ?? new(); } = new();
 
-    /// <summary>While true the cluster is observed and reported on, and nothing is changed, not even to repair it.</summary>
+    /// <summary>
+    /// Pauses reconciliation. The operator still reports status, but changes nothing, not even to repair the cluster.
+    /// </summary>
     public bool Paused { get; init; }
 
     /// <summary>
-    /// A volume for every server. Without it the servers are ephemeral: keys live in memory and in the replicas alone.
-    /// Adding it later replaces the pods, replicas first. It cannot be removed once every server has a volume.
+    /// A PVC for every server. Without it, the servers are ephemeral: keys exist only in the memory of masters and
+    /// replicas. Adding it later replaces the pods, replicas first. It cannot be removed once every server has a
+    /// volume.
     /// </summary>
     public RedisClusterStorage? Storage { get; init; }
 
     /// <summary>
-    /// Settings of redis.conf, such as maxmemory-policy: allkeys-lru. What the server can change while it runs is
-    /// changed live on every server and read back, the rest by replacing pods. Settings that the operator owns are
-    /// refused: addresses and ports, the cluster's own files, users, TLS, replication, modules. Values are written as
-    /// in redis.conf; true is yes and false is no, and quotes within the quotes of YAML do not belong to a value.
+    /// redis.conf directives, such as maxmemory-policy: allkeys-lru. Those that can change at runtime are applied live
+    /// on every server and verified; the others replace the pods. Directives that the operator manages are rejected:
+    /// addresses and ports, the cluster's own files, users, TLS, replication, modules. Write values as in redis.conf;
+    /// true means yes, false means no, and quotes inside YAML's quotes are not part of the value.
     /// </summary>
     [MaxEntries(128)]
     [MapValues(1024, "^[^\\r\\n\\x00]*$")]
@@ -81,14 +90,16 @@ public sealed record RedisClusterSpec
     public RedisClusterModules? Modules { get; init; }
 
     /// <summary>
-    /// maxmemory as a share of the memory limit, in percent, 1 to 95. Default 75, or 60 with storage, because a fork that writes to disk
-    /// copies the pages that change meanwhile. Without effect where there is no memory limit.
+    /// maxmemory in percent of the memory limit, 1 to 95. Defaults to 75, or to 60 with storage, because a fork that
+    /// writes to disk needs headroom for copy-on-write. Has no effect without a memory limit.
     /// </summary>
     [Range(1, 95)]
     public int? MaxMemoryPercent { get; init; }
 
     /// <summary>
-    /// Seconds that a server has to hand over, pass on its last writes and save before it is killed, 45 to 3600. A master whose next replica is still copying uses all but 25 of them. A change replaces the pods.
+    /// Seconds that a terminating server has to hand over, replicate its last writes and save before it is killed, 45
+    /// to 3600. A master whose successor is still syncing waits for up to this time minus 25 s. A change replaces the
+    /// pods.
     /// </summary>
     [Range(45, 3600)]
     public long TerminationGracePeriodSeconds { get; set; } = 90;
@@ -97,97 +108,100 @@ public sealed record RedisClusterSpec
     public RedisClusterScheduling Scheduling { get; init => field = value ?? new(); } = new();
 
     /// <summary>
-    /// Merged into the template of every pod, lists by name: labels, annotations, sidecar containers, volumes. The
-    /// container redis may add env and volumeMounts only. hostNetwork, hostPID, hostIPC, privileged containers and the
-    /// like are refused. A change replaces the pods. The NetworkPolicy of the cluster blocks the ports of sidecars: one
-    /// of your own that selects the label slotwise.dev/cluster opens them.
+    /// Additions to the template of every pod: labels, annotations, sidecar containers, volumes. Lists are merged by
+    /// name. The container redis may add only env and volumeMounts. hostNetwork, hostPID, hostIPC, privileged
+    /// containers and the like are rejected. A change replaces the pods. The cluster's NetworkPolicy blocks sidecar
+    /// ports: to open them, add your own policy that selects the label slotwise.dev/cluster.
     /// </summary>
     [PreserveUnknownFields]
     public JsonElement? PodTemplate { get; init; }
 
-    /// <summary>Labels for every object that is made for this cluster. A change replaces the pods.</summary>
+    /// <summary>Labels for every object created for this cluster. A change replaces the pods.</summary>
     [MaxEntries(32)]
     public IReadOnlyDictionary<string, string>? CommonLabels { get; init; }
 
-    /// <summary>Annotations for every object that is made for this cluster. A change replaces the pods.</summary>
+    /// <summary>Annotations for every object created for this cluster. A change replaces the pods.</summary>
     [MaxEntries(32)]
     public IReadOnlyDictionary<string, string>? CommonAnnotations { get; init; }
 
     /// <summary>How slots are spread over the shards.</summary>
     public RedisClusterRebalance Rebalance { get; init => field = value ?? new(); } = new();
 
-    /// <summary>How pods are replaced.</summary>
+    /// <summary>How rolling updates replace pods.</summary>
     public RedisClusterUpdate Update { get; init => field = value ?? new(); } = new();
 
-    /// <summary>What the operator may do by itself when masters or slots are lost.</summary>
+    /// <summary>How the operator recovers from lost masters or slots.</summary>
     public RedisClusterRecovery Recovery { get; init => field = value ?? new(); } = new();
 
     /// <summary>
-    /// The password of clients. Without this field a cluster keeps what it has: none, unless one was set before. Set enabled to false to serve without a password again.
+    /// Password authentication for clients. If unset, the cluster keeps its current setting: no password, unless one
+    /// was set before. To remove the password, set enabled to false.
     /// </summary>
     public RedisClusterAuth? Auth { get; init; }
 
     /// <summary>
-    /// Further ACL users. They are set on running servers, and corrected when somebody changes them there. A user that
-    /// is taken out of the list is deleted, and its connections end.
+    /// Additional ACL users. They are applied to running servers, and manual changes there are reverted. A user that
+    /// you remove from the list is deleted, and its connections are closed.
     /// </summary>
     [MaxEntries(64)]
     [ListMap("name")]
     public IReadOnlyList<RedisClusterUser> Users { get; init => field = value ?? []; } = [];
 
     /// <summary>
-    /// Commands that the user default may not call, such as [FLUSHALL, KEYS], in place of rename-command. A cluster has
-    /// one database, so FLUSHALL and FLUSHDB are denied together. The users of spec.users have their own rules.
+    /// Commands that the default user may not run, such as [FLUSHALL, KEYS]. Use this instead of rename-command. A
+    /// cluster has one database, so FLUSHALL and FLUSHDB are denied together. The users of spec.users have their own
+    /// rules.
     /// </summary>
     [MaxEntries(32)]
     [AtomicList]
     public IReadOnlyList<DeniedCommand>? DeniedCommands { get; init; }
     /// <summary>
-    /// Encryption between servers and with clients. It can be switched on and off while the cluster is in use. Clients use port 6381 for it, and reach every
-    /// server by a name that the certificate has.
+    /// TLS between servers and for clients. It can be enabled and disabled while the cluster is in use. TLS clients use
+    /// port 6381, and reach each server by a hostname that the certificate covers.
     /// </summary>
     public RedisClusterTls? Tls { get; init; }
 
     /// <summary>
-    /// redis_exporter beside every server, for Prometheus. It has a user of its own that may read figures only, and works with and without TLS and passwords.
-    /// A change replaces the pods.
+    /// A redis_exporter sidecar for every server, for Prometheus. It has its own ACL user, which can only read
+    /// statistics, and works with or without TLS and passwords. A change replaces the pods.
     /// </summary>
     public RedisClusterMetrics? Metrics { get; init; }
 
     /// <summary>
-    /// With ServiceAddresses, every pod gets a ClusterIP Service, and its server announces that address. The address
-    /// outlasts the pod, so clients follow restarts with their default settings. Clients must reach Services for that.
-    /// Without this field, servers announce PodAddresses. A change restarts no server.
+    /// The addresses that servers announce: PodAddresses (the default) or ServiceAddresses. With ServiceAddresses,
+    /// every pod gets a ClusterIP Service. Its address outlives the pod, so clients with default settings reconnect
+    /// after restarts. Clients must be able to reach Services. A change restarts no server.
     /// </summary>
     public AnnouncedAddresses? Announce { get; init; }
 
     /// <summary>
-    /// Access from outside of the Kubernetes cluster, beside that from inside. It can be switched on and off while the cluster is in use, and restarts no server.
+    /// Access for clients outside the Kubernetes cluster, in addition to those inside. It can be enabled and disabled
+    /// while the cluster is in use, and restarts no server.
     /// </summary>
     public RedisClusterAccess? Access { get; init; }
 
     /// <summary>
-    /// Narrows the NetworkPolicy NAME-bus, which otherwise admits everybody to the ports of clients and exporters. The
-    /// operator, the gateway and the cluster's own pods always get through.
+    /// Restricts the NetworkPolicy NAME-bus, which by default allows all traffic to the client and exporter ports. The
+    /// operator, the gateway and the cluster's own pods are always allowed.
     /// </summary>
     public RedisClusterNetworkPolicy? NetworkPolicy { get; init; }
 
-    /// <summary>Backups of one moment for all shards. A change restarts no server.</summary>
+    /// <summary>Backups, which capture all shards at the same moment. A change restarts no server.</summary>
     public RedisClusterBackup? Backup { get; init; }
 
     /// <summary>
-    /// Fills a new cluster before clients may use it, from a backup of any number of shards or from RDB files. It has
-    /// no effect on a cluster that exists, or whose volumes have keys.
+    /// Restores a backup with any number of shards, or RDB files, into a new cluster before clients may use it. It has
+    /// no effect on an existing cluster, or on one whose volumes have keys.
     /// </summary>
     public RedisClusterRestore? RestoreFrom { get; init; }
 
     /// <summary>
-    /// Makes the cluster a copy of another Redis, for moving in or as a standby. Clients may only read until it is
-    /// promoted. Removing the field promotes nothing.
+    /// Makes the cluster replicate another Redis, for a migration or as a standby. The cluster is read-only until it is
+    /// promoted. Removing this field does not promote it.
     /// </summary>
     public RedisClusterFollow? Follow { get; init; }
 
-    /// <summary>Whether the cluster refuses its clients' writes. A change restarts no server.</summary>
+    /// <summary>Whether the cluster rejects writes from clients. A change restarts no server.</summary>
     public bool? ReadOnly { get; init; }
 
     /// <summary>Whether clients outside shall reach the servers.</summary>

@@ -1,26 +1,32 @@
 namespace Slotwise.Entities;
 
-/// <summary>Encryption between servers and with clients.</summary>
+/// <summary>TLS between servers and for clients.</summary>
 public sealed record RedisClusterTls
 {
     /// <summary>
-    /// A Secret of type kubernetes.io/tls with tls.crt, tls.key and ca.crt; its renewal is taken up live. The
-    /// certificate has the names *.NAME-nodes.NAMESPACE.svc and NAME.NAMESPACE.svc, and may be used by servers and by
-    /// clients, as the servers are both to each other.
+    /// A kubernetes.io/tls Secret with tls.crt, tls.key and ca.crt. Renewals are reloaded live. The certificate must
+    /// cover *.NAME-nodes.NAMESPACE.svc and NAME.NAMESPACE.svc, and allow both server and client authentication,
+    /// because the servers connect to each other.
     /// </summary>
     [StringLength(253, MinimumLength = 1)]
     public string? SecretName { get; init; }
 
-    /// <summary>Instead of secretName: an issuer of cert-manager. The operator creates the Certificate NAME-tls with the names of all pods and Services.</summary>
+    /// <summary>
+    /// A cert-manager issuer, instead of secretName. The operator creates the Certificate NAME-tls with the names of
+    /// all pods and Services.
+    /// </summary>
     public CertManagerIssuer? CertManager { get; init; }
 
     /// <summary>
-    /// CA certificates that are trusted beside those of ca.crt. Name them where the issuer leaves ca.crt out, or puts
-    /// only an intermediate there, as with an offline root.
+    /// CA certificates to trust in addition to ca.crt. Set this if the issuer omits ca.crt, or puts only an
+    /// intermediate there, as with an offline root.
     /// </summary>
     public RootsReference? CaSecret { get; init; }
 
-    /// <summary>Whether clients must use TLS, or may also connect in the clear, as while they are moved over. A change replaces the pods.</summary>
+    /// <summary>
+    /// Whether clients must use TLS, or may also connect in plaintext, such as while they migrate to TLS. A change
+    /// replaces the pods.
+    /// </summary>
     public TlsMode Mode { get; init; }
 
     /// <summary>Whether clients must present a certificate, may do so, or are not asked for one.</summary>
@@ -34,7 +40,7 @@ public sealed record CertManagerIssuer
     [StringLength(253, MinimumLength = 1)]
     public required string Name { get; init; }
 
-    /// <summary>Issuer, which is one of the namespace, ClusterIssuer, or the kind of an external issuer.</summary>
+    /// <summary>The issuer's kind: Issuer (in this namespace), ClusterIssuer, or that of an external issuer.</summary>
     [StringLength(63, MinimumLength = 1)]
     public string Kind { get; init => field = value ?? field; } = "Issuer";
 
@@ -55,7 +61,7 @@ public sealed record RootsReference
     public string Key { get; init => field = value ?? field; } = "ca.crt";
 }
 
-/// <summary>Whether connections in the clear are accepted.</summary>
+/// <summary>Whether plaintext connections are accepted.</summary>
 public enum TlsMode
 {
     Required,

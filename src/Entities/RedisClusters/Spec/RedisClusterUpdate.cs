@@ -1,14 +1,15 @@
 namespace Slotwise.Entities;
 
-/// <summary>How pods are replaced.</summary>
+/// <summary>How rolling updates replace pods.</summary>
 public sealed record RedisClusterUpdate
 {
     /// <summary>
-    /// Shards that may be disturbed at a time, 1 to 50; evictions by others count. Fewer are, where the masters left would be no majority.
+    /// Maximum number of shards disrupted at a time, 1 to 50, including by pod evictions. The operator disrupts fewer
+    /// if the remaining masters would not be a majority.
     /// </summary>
     [Range(1, 50)]
     public int MaxParallelShards { get; set; } = 1;
 
-    /// <summary>While true no pod is replaced; everything else goes on.</summary>
+    /// <summary>Pauses pod replacement. The rest of reconciliation continues.</summary>
     public bool Paused { get; init; }
 }

@@ -3,7 +3,9 @@ namespace Slotwise.Entities;
 /// <summary>An ACL user of the servers.</summary>
 public sealed record RedisClusterUser
 {
-    /// <summary>The user's name. Names that begin with slotwise- are the operator's own, and the user default is that of spec.auth.</summary>
+    /// <summary>
+    /// The user name. The prefix slotwise- is reserved for the operator, and spec.auth configures the default user.
+    /// </summary>
     [StringLength(63, MinimumLength = 1)]
     [RegularExpression(
         "^[a-zA-Z0-9]([a-zA-Z0-9._-]*[a-zA-Z0-9])?$",
@@ -11,8 +13,8 @@ public sealed record RedisClusterUser
     public required string Name { get; init; }
 
     /// <summary>
-    /// Whether the operator generates a password for the user, into the Secret NAME-auth-USER with the keys username
-    /// and password. Delete that Secret to get a new password.
+    /// Whether the operator generates the user's password. It is stored in the Secret NAME-auth-USER, with the keys
+    /// username and password. Delete that Secret to rotate the password.
     /// </summary>
     public bool? GeneratePassword { get; init; }
 
@@ -25,8 +27,9 @@ public sealed record RedisClusterUser
     public IReadOnlyList<SecretKeyReference> PasswordSecrets { get; init => field = value ?? []; } = [];
 
     /// <summary>
-    /// What the user may do, in one line as ACL SETUSER takes it, such as "~orders:* &amp;orders:* +@read +@write -@dangerous"; without passwords and without on and off. A server
-    /// tries it first: what it refuses is changed nowhere.
+    /// The user's ACL rules, on one line in ACL SETUSER syntax, such as "~orders:* &amp;orders:* +@read +@write
+    /// -@dangerous". Omit passwords, on and off. The rules are tested on one server first: if it rejects them, no
+    /// server is changed.
     /// </summary>
     [StringLength(4096)]
     [RegularExpression("^[^\\x00-\\x1f]*[\\r\\n]*$", ErrorMessage = "must be one line: in YAML, write >- and not |")]
@@ -34,8 +37,8 @@ public sealed record RedisClusterUser
 
     /// <summary>
     /// Whether the user gets a Secret like NAME-binding, named NAME-binding-USER. It has the generated password, or
-    /// else the first of passwordSecrets. If a user's name has capitals, dots or underscores, USER in the names of its
-    /// Secrets has lower-case letters and hyphens instead, and ends with a hash.
+    /// else the first of passwordSecrets. If the user name has capitals, dots or underscores, USER in its Secrets'
+    /// names uses lower-case letters and hyphens instead, and ends with a hash.
     /// </summary>
     public bool? Binding { get; init; }
 }

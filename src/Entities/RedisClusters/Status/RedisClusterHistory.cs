@@ -1,33 +1,38 @@
 namespace Slotwise.Entities;
 
-/// <summary>What spec.backup.continuous has archived.</summary>
+/// <summary>The history that spec.backup.continuous has archived for point-in-time recovery.</summary>
 public sealed record RedisClusterHistory
 {
-    /// <summary>The last ten ranges, the oldest first. slotwise backup list shows all.</summary>
+    /// <summary>
+    /// The last ten time ranges in which every second can be restored, oldest first. To see all, run slotwise backup
+    /// list.
+    /// </summary>
     [AtomicList]
     public IReadOnlyList<RestorableRange>? Ranges { get; init; }
 
-    /// <summary>The last ten uses of FLUSHALL or FLUSHDB, the oldest first.</summary>
+    /// <summary>The last ten FLUSHALL or FLUSHDB commands, oldest first.</summary>
     [AtomicList]
     public IReadOnlyList<RecordedFlush>? Flushes { get; init; }
 }
 
-/// <summary>Seconds that can all be restored.</summary>
+/// <summary>A time range in which every second can be restored.</summary>
 public sealed record RestorableRange
 {
-    /// <summary>The first second.</summary>
+    /// <summary>The start of the range: the first second that can be restored.</summary>
     public DateTimeOffset? From { get; init; }
 
-    /// <summary>The last second; absent while the range grows.</summary>
+    /// <summary>
+    /// The end of the range: the last second that can be restored. Absent while the range is still growing.
+    /// </summary>
     public DateTimeOffset? To { get; init; }
 }
 
 /// <summary>A flush of at least one shard.</summary>
 public sealed record RecordedFlush
 {
-    /// <summary>When the archiver saw it.</summary>
+    /// <summary>The time at which the archiver received the command.</summary>
     public DateTimeOffset? At { get; init; }
 
-    /// <summary>The time to restore in order to undo it; absent if the history has none.</summary>
+    /// <summary>The point in time to restore to undo the flush. Absent if the history has no such point.</summary>
     public DateTimeOffset? Before { get; init; }
 }

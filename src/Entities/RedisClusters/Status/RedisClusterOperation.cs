@@ -3,15 +3,15 @@ namespace Slotwise.Entities;
 /// <summary>A change of the cluster that takes several reconciles.</summary>
 public sealed record RedisClusterOperation
 {
-    /// <summary>What it is, in one word, such as Forming, ScalingOut, ScalingIn, Rebalancing, Updating.</summary>
+    /// <summary>The type of operation, such as Forming, ScalingOut, ScalingIn, Rebalancing or Updating.</summary>
     public required string Kind { get; init; }
 
-    /// <summary>Slots that are still to be moved; absent where no slots move.</summary>
+    /// <summary>The number of slots left to migrate. Absent if the operation migrates no slots.</summary>
     public int? SlotsRemaining { get; init; }
 
-    /// <summary>Pods that are still to be replaced; absent where none are.</summary>
+    /// <summary>The number of pods left to replace. Absent if the operation replaces no pods.</summary>
     public int? PodsRemaining { get; init; }
 
-    /// <summary>When it was begun.</summary>
+    /// <summary>The time at which the operation started.</summary>
     public DateTimeOffset? StartTime { get; init; }
 }

@@ -26,7 +26,9 @@ public sealed record FollowerObservation
         pod.Status?.ContainerStatuses?.FirstOrDefault(one => one.Name == JobObjects.Container) switch
         {
             { LastState.Terminated.Reason: "OOMKilled" } or { State.Terminated.Reason: "OOMKilled" } =>
-                "it ran out of memory: raise spec.follow.resources.limits.memory",
+                pod.Metadata.Labels?.ContainsKey(RedisClusterLabels.Job) == true
+                    ? "it ran out of memory: raise spec.backup.job.resources.limits.memory"
+                    : "it ran out of memory: raise spec.follow.resources.limits.memory",
             { State.Waiting.Message: { } message } => message,
             _ => pod.Status?.Conditions?.FirstOrDefault(one =>
                 one is { Type: "PodScheduled", Status: "False" })?.Message,

@@ -64,7 +64,7 @@ public sealed class RestoreChoiceTests
         await rig.Cluster.RunAsync("SET", "day", "tomorrow");
         await BackUpAsync();
         var passedOver = (await RecoverAsync(wantsSecond: true, "tomorrow")).Chosen.Skipped;
-        Assert.Contains($"goes on from {old.Id}, and that is older than the history", passedOver.Newer);
+        Assert.Contains($"was restored from {old.Id}, and that is older than the history", passedOver.Newer);
 
         Task BackUpAsync() => new Backups.Backup(rig.Cluster.ListAsync, rig.Files.Store, "shop", successor)
         {
@@ -123,7 +123,7 @@ public sealed class RestoreChoiceTests
 
         await SucceedAsync(rig, latest, keys: ["month"], month: "June");
         var passedOver = await SucceedAsync(rig, latest);
-        Assert.Contains("a part of the keys", passedOver.Newer);
+        Assert.Contains("only some keys", passedOver.Newer);
         await SucceedAsync(rig, rig.Source with { Id = passedOver.SuggestedId });
         Assert.Equal("kept", (await rig.Cluster.RunAsync("GET", "other")).AsText());
     }
