@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
@@ -72,14 +73,13 @@ sealed record RestartGoal(RedisCluster Cluster, IReadOnlyList<PodObservation> Po
     /// <summary>Returns what keeps the operator from continuing until the user acts; null if nothing does.</summary>
     public string? FindStall(ClusterView view)
     {
-        // While an update is due, Reconciling always begins with its progress. Any more text names work or a wait, and
-        // then the refusal is about something else.
-        var active = view.Observation.Cluster.Status?.Conditions.Where(one => one.Status == "True").ToList() ?? [];
-        var work = active.Find(one => one.Type == Conditions.Reconciling)?.Message;
+        var stalled = view.Observation.Cluster.Status?.Conditions
+            .FirstOrDefault(one => one is { Type: Conditions.Stalled, Status: "True" });
+
+        // While the operator waits for something, such as a replica's sync, a refusal may be about another change.
         return view.Spec.Paused ? "spec.paused is true"
             : IsRolling && view.Spec.Update.Paused ? "spec.update.paused is true"
-            : work is null || work == Progress.Describe(view)?.Message
-                ? active.Find(one => one.Type == Conditions.Stalled)?.Message
+            : stalled is not null && Rules.Plan(view).Waits is [] ? stalled.Message?.TrimEnd('.')
             : null;
     }
 

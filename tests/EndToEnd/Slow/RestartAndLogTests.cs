@@ -65,6 +65,20 @@ public sealed class RestartAndLogTests(KubernetesFixture kubernetes) : SlowTest(
         Assert.Matches($" {master} +handover: (.|\n)* {master} .*Ready to accept connections", followed);
     }
 
+    [Fact]
+    public async Task A_restart_that_the_operator_refuses_says_why_and_exits()
+    {
+        var ns = await CreateNamespaceAsync("restart-refused");
+        Cluster = ns.Cluster("orders") with { IsSecured = false };
+        await Cluster.ApplyAsync(1, 1);
+        await Cluster.WaitUntilShapedAsync(1, 1, Patience);
+        var before = await PodUidsAsync();
+        await Cluster.ChangeAsync(""" "scheduling": {"priorityClassName": "absent"} """);
+
+        Assert.Matches("is stalled: .*no PriorityClass", await RunAsync($"slotwise restart {Orders}", exitCode: 1));
+        Assert.Equal(before, await PodUidsAsync());
+    }
+
     async Task<string[]> PodUidsAsync() => (await Kubernetes.KubectlAsync(
         "get", "pods", "-n", Cluster.Namespace, "-l", Cluster.Selector, "-o", "jsonpath={..metadata.uid}")).Split(' ');
 }

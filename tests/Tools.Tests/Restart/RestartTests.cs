@@ -1,9 +1,8 @@
-using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
-using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Tools.Doctor.Diagnosis;
 using Slotwise.Tools.Restart;
+using Slotwise.Tools.Tests.Doctor.Diagnosis;
 
 namespace Slotwise.Tools.Tests.Restart;
 
@@ -74,20 +73,15 @@ public sealed class RestartTests
     public void A_refused_update_is_a_stall_but_a_refusal_beside_a_wait_is_none()
     {
         var goal = RestartGoal.Of(Given.Cluster(3).Build(), null);
-        var updating = Given.Cluster(3).Wants(spec => spec with { Image = "redis:7.2" }).Build();
         var held = Given.Cluster(3).Wants(spec => spec with { Update = new() { Paused = true } }).Build();
-        var wait = new Wait("Synchronizing", "orders-1-1 copies its master", TimeSpan.FromSeconds(1));
 
-        Assert.Equal("no memory for a fork", goal.FindStall(Refused()));
-        Assert.Null(goal.FindStall(Refused(wait)));
+        Assert.Equal("as reported", goal.FindStall(Stalled(Given.Cluster(3))));
+        Assert.Null(goal.FindStall(Stalled(Given.Cluster(3).Silent("orders-1-1"))));
+        Assert.Null(goal.FindStall(Given.Cluster(3).Build()));
         Assert.Equal("spec.update.paused is true", goal.FindStall(held));
 
-        ClusterView Refused(params Wait[] waits)
-        {
-            var status = StatusBuilder.Build(updating, new([], waits, [new("Refused", "no memory for a fork")]), []);
-            Assert.Contains(status.Conditions, one => one is { Type: "Reconciling", Status: "True" });
-            return new(updating.Observation.WithResource(updating.Observation.Cluster with { Status = status }));
-        }
+        static ClusterView Stalled(Given given) =>
+            new Patient(given.Wants(spec => spec with { Image = "redis:7.2" })).Stalled("PodRefused").Given.Build();
     }
 
     [Fact]
