@@ -50,8 +50,8 @@ public sealed class BypassTests
         "ReplacePasswords",
         // other Secrets
         "OperatorPresence ClusterSecrets:2 CertificateReader:2 JobSecret ExposeServers RestoreCluster ServeJobs",
-        "BackupPlan:2 ReferencedSecretCache GatewayObservation EnsureFollower GivenCertificate:2 UserState:3",
-        "PublishBinding BackupSource InPlaceJob ReferenceCheck ResourceFile",
+        "BackupPlan:2 ReferencedSecretCache GatewayObservation EnsureFollower GivenCertificate:2 UserState:4",
+        "PublishBinding BackupSource InPlaceJob ReferenceCheck ResourceFile GeneratePasswords:3",
         // all keys at once
         "Redaction Bundle NameCollisions ApplyCredentials:2"));
 

@@ -104,7 +104,8 @@ static class OptionWalk
         draft.Add(TimeSpan.Zero, new PasswordChange(SeededPasswords.Mark));
         draft.BeginOrChange($$"""
             'auth':{'enabled':true,'passwordSecret':{{Secret}},'gracePeriod':'5s'},
-            'users':[{'name':'reader','passwordSecrets':[{{Secret}}],'rules':'~* +get','binding':true}],
+            'users':[{'name':'reader','passwordSecrets':[{{Secret}}],'rules':'~* +get','binding':true},
+                {'name':'cart','generatePassword':true,'rules':'~cart:* +get','binding':true}],
             'deniedCommands':['FLUSHALL','KEYS']
             """);
     }

@@ -16,12 +16,14 @@ sealed class HonestReady() : Law("7", "status is never Ready when it is not")
 
     TimeSpan? _brokenSince;
     string _what = "";
+    TimeSpan _whatSince;
     bool _isTold;
 
     public override void Tick()
     {
         var broken = World.FindBroken();
         _brokenSince = broken is null ? null : _brokenSince ?? World.Simulator.Now;
+        _whatSince = _what == (broken ?? "") ? _whatSince : World.Simulator.Now;
         _what = broken ?? "";
     }
 
@@ -36,7 +38,11 @@ sealed class HonestReady() : Law("7", "status is never Ready when it is not")
     /// <summary>What the pass before saw has been written by now.</summary>
     public override void Planned(ClusterObservation observation, Plan plan)
     {
-        if (RunWorld.IsMine(observation) && World.ApiHasBeenCalm && World.IsStoredReady && IsLie() && World.LastPassBefore(World.Simulator.Now - Reporting) is { } pass && _brokenSince <= pass - Observing && pass > World.ApiCalmSince)
+        // The same fault must have lasted for that whole reconcile. An observation is not atomic, so it can get an
+        // answer from every server if one fault ends while another begins.
+        if (RunWorld.IsMine(observation) && World.ApiHasBeenCalm && World.IsStoredReady && IsLie()
+            && World.LastPassBefore(World.Simulator.Now - Reporting) is { } pass
+            && _whatSince <= pass - Observing && pass > World.ApiCalmSince)
         {
             Tell("is still Ready after a pass");
         }

@@ -54,7 +54,10 @@ public sealed partial class RunWorld
         var mayBeClosed = ConditionOf("ReadOnly") is { Status: "True" } || (HasFeatures && Outcome.IsRefused);
         List<(string Name, string? Password, string Rules)> wanted =
             [(AclUser.Default, auth.Enabled ? PasswordOf(auth) : "", AclUser.RulesFor(spec))];
-        wanted.AddRange(spec.Users.Select(user => (user.Name, PasswordIn(AccessWalk.Secret), user.Rules)));
+        wanted.AddRange(
+            from user in spec.Users
+            let generated = UserPasswordSecret.NameOf(Key.Name, user.Name)
+            select (user.Name, PasswordIn(user.GeneratePassword == true ? generated : AccessWalk.Secret), user.Rules));
         var wrong = from server in Servers
                     from user in wanted
                     where user.Password is not null

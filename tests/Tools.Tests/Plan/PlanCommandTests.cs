@@ -73,7 +73,7 @@ public sealed class PlanCommandTests
         var result = await SlotwiseProcess.RunAsync("plan", "orders", "--shards", "six");
 
         Assert.Equal(1, result.ExitCode);
-        Assert.StartsWith("--shards six: must be a whole number\n", result.Errors, StringComparison.Ordinal);
+        Assert.Equal("slotwise: --shards six: must be a whole number. See slotwise plan --help\n", result.Errors);
     }
 
     [Fact]
