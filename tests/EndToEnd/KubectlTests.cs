@@ -73,7 +73,7 @@ public sealed class KubectlTests(KubernetesFixture kubernetes, SampleCluster sam
 
     [Fact]
     public async Task Explain_tells_what_a_field_is_for() =>
-        Assert.Contains("A volume for every server", await sample.Namespace.KubectlAsync("explain", "redisclusters.redis.slotwise.dev.spec.storage"), StringComparison.Ordinal);
+        Assert.Contains("A PVC for every server", await sample.Namespace.KubectlAsync("explain", "redisclusters.redis.slotwise.dev.spec.storage"), StringComparison.Ordinal);
 
     [Fact]
     public async Task The_program_shows_and_checks_the_cluster_too()
