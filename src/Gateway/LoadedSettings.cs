@@ -12,7 +12,7 @@ sealed class LoadedSettings
     readonly Dictionary<int, GatewayRoute> _byPort = [];
     readonly Dictionary<string, GatewayRoute> _byPod = [];
     readonly string _hostSuffix;
-    readonly NodeNames _names;
+    readonly PodResolver _resolver;
 
     /// <exception cref="FormatException">The content is invalid. The message contains no secret.</exception>
     public LoadedSettings(ReadOnlySpan<byte> json, LoadedSettings? former)
@@ -21,7 +21,7 @@ sealed class LoadedSettings
             ?? throw new FormatException("it is not JSON, or a field is missing or has the wrong type");
         Stamp = GatewaySettings.StampOf(json);
         _hostSuffix = HostOf("");
-        _names = new NodeNames(new(_file.Namespace, _file.Cluster));
+        _resolver = new PodResolver(new(_file.Namespace, _file.Cluster));
         foreach (var route in _file.Routes)
         {
             if (route is not { ListenPort: > 0 and <= IPEndPoint.MaxPort } || !_byPort.TryAdd(route.ListenPort, route))
@@ -87,7 +87,7 @@ sealed class LoadedSettings
     public string? PodOf(string hostname) => hostname.EndsWith(_hostSuffix, StringComparison.Ordinal) ? hostname[..^_hostSuffix.Length] : null;
 
     /// <summary>Returns the pod for a CLUSTER NODES entry; null if it is not in this cluster.</summary>
-    public string? PodOf(ClusterNode node) => _names.PodOf(node);
+    public string? PodOf(ClusterNode node) => _resolver.PodOf(node);
 
     public override string ToString() => $"{_file}, {_file.Tls?.ToString() ?? "no TLS"}";
 }

@@ -64,7 +64,7 @@ sealed class ScriptedCluster : IAsyncDisposable
 
     public RedisCluster Resource { get; }
 
-    public NodeNames Names => new(NamespacedName.Of(Resource));
+    public PodResolver Resolver => new(NamespacedName.Of(Resource));
 
     public RedisCredentials Operator { get; }
 
@@ -263,7 +263,7 @@ sealed class ScriptedCluster : IAsyncDisposable
         foreach (var pod in Pods)
         {
             await Eventually.HoldsAsync($"{pod.Name} knows everybody", async () =>
-                (await pod.AskAsync(ClusterCommands.Nodes)).Nodes.Count(node => !node.IsInHandshake && Names.PodOf(node) is not null) == Pods.Count ? null : "it does not");
+                (await pod.AskAsync(ClusterCommands.Nodes)).Nodes.Count(node => !node.IsInHandshake && Resolver.PodOf(node) is not null) == Pods.Count ? null : "it does not");
         }
 
         for (var shard = 0; shard < shards; shard++)

@@ -61,7 +61,7 @@ public sealed class StartTests
         {
             var nodes = (await pod.AskAsync(ClusterCommands.Nodes)).Nodes;
             var inShards = (await pod.AskAsync(ClusterCommands.Offsets)).Keys;
-            Assert.Equal(cluster.Pods.Select(each => each.Name), nodes.Select(cluster.Names.PodOf).Order());
+            Assert.Equal(cluster.Pods.Select(each => each.Name), nodes.Select(cluster.Resolver.PodOf).Order());
             Assert.All(nodes, node => Assert.Empty(node.Hostname));
             Assert.Equal(nodes.Select(node => node.Id).Order(), inShards.Order());
         }

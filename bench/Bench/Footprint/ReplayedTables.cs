@@ -20,7 +20,7 @@ sealed class ReplayedTables
 
     public ReplayedTables(NamespacedName cluster, int shards)
     {
-        var mark = new NodeNames(cluster).ClusterTag;
+        var mark = new PodResolver(cluster).ClusterTag;
         _ids = [.. Enumerable.Range(0, 2 * shards).Select(IdOf)];
         _slots = [.. SlotPartition.Split(shards).Select(slots => slots.ToString())];
         _busPort = ClusterPorts.Bus(cluster);

@@ -38,7 +38,7 @@ public static class AnnounceServers
     static IEnumerable<IStep> SetHostnames(ClusterView view)
     {
         var (key, config) = (view.Observation.Key, ConfigState.Of(view));
-        var names = new NodeNames(key);
+        var resolver = new PodResolver(key);
         var areNeeded = config.WantsHostnames
             || RedisConfig.RedirectsToHostnames(config.File)
             || TlsConfig.Of(config.Map) is not null;
@@ -47,9 +47,9 @@ public static class AnnounceServers
         // hostname to identify its pod.
         return from member in view.Members
                where member.Server.Myself.Hostname.Length == 0
-               where areNeeded || names.PodOf(member.Server.Myself) != member.Pod.Name
+               where areNeeded || resolver.PodOf(member.Server.Myself) != member.Pod.Name
                let hostname = ClusterNames.StableHost(key, member.Pod.Name)
-               select new SetServerDirective(member.Reference, NodeNames.HostnameDirective, hostname);
+               select new SetServerDirective(member.Reference, PodResolver.HostnameDirective, hostname);
     }
 
     /// <summary>Sets the zone on servers that support the directive, unless <c>spec.config</c> sets it.</summary>

@@ -15,13 +15,13 @@ static class LostTable
     /// <param name="fallbackId">The node ID to use if no peer and no annotation remembers the old one.</param>
     public static string? Describe(ClusterView view, PodObservation pod, NodeId fallbackId)
     {
-        var names = new NodeNames(view.Observation.Key);
+        var resolver = new PodResolver(view.Observation.Key);
         var owner = view.EntriesWithoutMember()
             .Select(known => known.Node)
             .Where(node => !node.Slots.IsEmpty)
-            .Where(node => ClusterNames.IsPodOf(view.Observation.Key.Name, pod.Shard, names.PodOf(node) ?? ""))
+            .Where(node => ClusterNames.IsPodOf(view.Observation.Key.Name, pod.Shard, resolver.PodOf(node) ?? ""))
             .MaxBy(node => node.ConfigEpoch);
-        if (owner is not null && names.PodOf(owner) == pod.Name)
+        if (owner is not null && resolver.PodOf(owner) == pod.Name)
         {
             return Format(owner.Id, owner.ConfigEpoch, owner.Slots.Except(view.Owners.Claimed));
         }

@@ -64,7 +64,7 @@ sealed record ClusterSnapshot(RedisCluster Resource, IReadOnlyList<PodSnapshot> 
     public string? FindPodAt(string host) =>
         Pods.FirstOrDefault(pod => pod.Endpoint?.Host == host || HostOf(pod) == host)?.Name
         ?? Pods.SelectMany(pod => pod.ClusterNodes).Where(node => node.Ip == host || node.Hostname == host)
-            .Select(new NodeNames(NamespacedName.Of(Resource)).PodOf)
+            .Select(new PodResolver(NamespacedName.Of(Resource)).PodOf)
             .FirstOrDefault(pod => pod is not null);
 
     /// <summary>Replaces a hostname, which only pods can resolve, by the pod IP. TLS still checks the name.</summary>
@@ -80,7 +80,7 @@ sealed record ClusterSnapshot(RedisCluster Resource, IReadOnlyList<PodSnapshot> 
     /// </summary>
     bool Announces(PodSnapshot pod, string host) => HostOf(pod) == host
         || (Forward is not null && Pods.SelectMany(other => other.ClusterNodes).Any(node =>
-            node.Ip == host && new NodeNames(NamespacedName.Of(Resource)).PodOf(node) == pod.Name));
+            node.Ip == host && new PodResolver(NamespacedName.Of(Resource)).PodOf(node) == pod.Name));
 
     /// <summary>
     /// Finds a shard's master. An unresponsive one is identified by the other servers, or as the shard's only pod.
@@ -88,8 +88,8 @@ sealed record ClusterSnapshot(RedisCluster Resource, IReadOnlyList<PodSnapshot> 
     public PodSnapshot? MasterOf(int shard)
     {
         var pods = Pods.Where(pod => pod.Shard == shard).ToList();
-        var names = new NodeNames(NamespacedName.Of(Resource));
-        var believed = Pods.SelectMany(pod => pod.ClusterNodes).Where(node => !node.Slots.IsEmpty).Select(names.PodOf);
+        var resolver = new PodResolver(NamespacedName.Of(Resource));
+        var believed = Pods.SelectMany(pod => pod.ClusterNodes).Where(node => !node.Slots.IsEmpty).Select(resolver.PodOf);
         return pods.Where(pod => pod.Server is { Myself: { IsMaster: true, Slots.IsEmpty: false } })
                 .MaxBy(pod => pod.Server!.Myself.ConfigEpoch)
             ?? pods.Find(pod => pod.Server is null && (pods.Count == 1 || believed.Contains(pod.Name)))

@@ -59,7 +59,7 @@ static class PossibleWorlds
         foreach (var entries in observation.Members.SelectMany(member => member.Server!.NodeTable.Nodes).Where(node => !node.IsInHandshake && !present.Contains(node.Id)).GroupBy(node => node.Id))
         {
             var hostname = entries.Select(entry => entry.Hostname).FirstOrDefault(name => name.Length > 0) ?? "";
-            var announced = new NodeNames(observation.Key).PodOf(entries.Key, hostname);
+            var announced = new PodResolver(observation.Key).PodOf(entries.Key, hostname);
             if (announced == pod.Name || announced is null)
             {
                 ids.Add(entries.Key);

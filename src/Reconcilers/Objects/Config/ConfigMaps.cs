@@ -115,7 +115,7 @@ public static class ConfigMaps
         replicas={cluster.Spec.ReplicasPerShard}
         grace={cluster.Spec.TerminationGracePeriodSeconds}
         volume={(cluster.Spec.Storage is null || lacksVolumes ? "no" : "yes")}
-        node_mark={new NodeNames(NamespacedName.Of(cluster)).ClusterTag}
+        node_mark={new PodResolver(NamespacedName.Of(cluster)).ClusterTag}
         hostnames={(hostnames ? "yes" : "no")}
         {HandoverLimits.Script}
         {MemoryDefaults.AllocatorScript}

@@ -22,7 +22,7 @@ public sealed class PodScripts(SortedDictionary<string, string> files)
     public bool SupportsBusProtection => files.GetValueOrDefault(ConfigMaps.StartScript, "")
         .Contains(BusProtection.Directive, StringComparison.Ordinal);
 
-    /// <summary>Whether gate.sh derives a server's pod from its node ID (<see cref="NodeNames"/>).</summary>
+    /// <summary>Whether gate.sh derives a server's pod from its node ID (<see cref="PodResolver"/>).</summary>
     public bool SupportsNodeIds { get; } =
         files.GetValueOrDefault(ConfigMaps.GateScript, "").Contains("node_mark", StringComparison.Ordinal);
 

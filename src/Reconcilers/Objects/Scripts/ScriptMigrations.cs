@@ -11,7 +11,7 @@ public static class ScriptMigrations
     /// <summary>The message with which start.sh refuses to run in a pod copied from another namespace.</summary>
     const string CopyGuardMessage = "this pod is a copy of";
 
-    const string Announcement = $"echo \"{NodeNames.HostnameDirective} ";
+    const string Announcement = $"echo \"{PodResolver.HostnameDirective} ";
 
     /// <summary>
     /// The hash of the only gate.sh (the script that holds back a server's start) that may overwrite the one in an

@@ -116,7 +116,7 @@ sealed class DetailObserver(
             where !_byId.Contains(node.Id)
                 && node is { IsInHandshake: false, HasNoAddress: false, Ip.Length: > 0, Port: > 0 }
                 && !addresses.Contains(node.Ip)
-                && new NodeNames(cluster).PodOf(node) is null
+                && new PodResolver(cluster).PodOf(node) is null
             group serverEndpoints.OfUnknownServer(node) by node.Id into endpoints
             orderby endpoints.Key
             select IdentifyAsync(endpoints.Key, endpoints.First());

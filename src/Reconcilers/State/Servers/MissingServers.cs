@@ -32,6 +32,6 @@ public static class MissingServers
         var hostname = view.Members
             .Select(member => member.Server.NodeTable.Find(node)?.Hostname)
             .FirstOrDefault(name => !string.IsNullOrEmpty(name)) ?? "";
-        return new NodeNames(view.Observation.Key).PodOf(node, hostname);
+        return new PodResolver(view.Observation.Key).PodOf(node, hostname);
     }
 }

@@ -9,8 +9,9 @@ namespace Slotwise.Reconcilers.Objects;
 /// <remarks>
 /// Servers announce no hostname unless clients need one. StackExchange.Redis permanently binds a hostname to its first
 /// address, and so loses every pod that is replaced.
+/// <para>A comment in gate.sh cites this file as NodeNames.cs.</para>
 /// </remarks>
-public sealed class NodeNames(NamespacedName cluster)
+public sealed class PodResolver(NamespacedName cluster)
 {
     public const string HostnameDirective = "cluster-announce-hostname";
 
