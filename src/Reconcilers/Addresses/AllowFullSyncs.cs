@@ -7,17 +7,17 @@ namespace Slotwise.Reconcilers.Addresses;
 
 /// <summary>
 /// Lets a server serve full syncs again once it is in sync or leads its shard. A new, empty server starts with an
-/// endless sync delay (<see cref="CopyHold"/>), so that its predecessor's replicas do not copy it and lose their keys.
+/// endless sync delay (<see cref="FullSyncBlock"/>), so that its predecessor's replicas do not copy it and lose their keys.
 /// </summary>
 public static class AllowFullSyncs
 {
     public static RuleResult Plan(ClusterView view) => RuleResult.Of(
     [
         .. from member in view.Members
-           where CopyHold.IsActive(member.Server) && (member.Server.IsInSync || Leads(view, member))
-           let delay = ConfigState.Of(view).StartupValue(CopyHold.DelayDirective) ?? "0"
-           where delay != CopyHold.InfiniteDelay
-           select new SetServerDirective(member.Reference, CopyHold.DelayDirective, delay),
+           where FullSyncBlock.IsActive(member.Server) && (member.Server.IsInSync || Leads(view, member))
+           let delay = ConfigState.Of(view).StartupValue(FullSyncBlock.DelayDirective) ?? "0"
+           where delay != FullSyncBlock.InfiniteDelay
+           select new SetServerDirective(member.Reference, FullSyncBlock.DelayDirective, delay),
     ]);
 
     /// <summary>

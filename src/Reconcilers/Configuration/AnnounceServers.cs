@@ -80,7 +80,7 @@ public sealed record SetServerDirective(ServerReference Server, string Directive
     public void Project(ProjectedCluster cluster) => cluster.Configure(Servers, [new(Directive, Value)]);
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        Directive == CopyHold.DelayDirective
+        Directive == FullSyncBlock.DelayDirective
             ? []
             : [this.AsConfigure("clients need it", $"give each server its {Directive}")];
 }

@@ -203,7 +203,7 @@ public sealed class ConfigState
     /// </summary>
     bool MustNotOverwrite(Member member, string name, string value)
     {
-        return CopyHold.DependsOn(member.Server, name)
+        return FullSyncBlock.DependsOn(member.Server, name)
             || IsSetByMemoryGuard()
             || (ComesWithVolumes(name) && member.Pod.LacksVolume)
             || DelaysFullSyncs()
@@ -214,7 +214,7 @@ public sealed class ConfigState
             && !(name == MemoryDefaults.ClientsDirective && LacksClientDefault);
 
         bool DelaysFullSyncs() =>
-            name == CopyHold.DelayDirective
+            name == FullSyncBlock.DelayDirective
             && _view.Observation.Memory.Of(member.Shard)?.Cause == ThrottleCause.CopiesDelayed;
 
         bool FencesFormerMaster() =>

@@ -140,7 +140,7 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
     public Task CancelMoveAsync() => SendAsync([SlotJobCommands.CancelValkeyJobs]);
 
     public Task DelayFullSyncsAsync(TimeSpan delay) =>
-        SendAsync([ServerCommands.ConfigSet(CopyHold.DelayDirective, $"{(long)delay.TotalSeconds}")]);
+        SendAsync([ServerCommands.ConfigSet(FullSyncBlock.DelayDirective, $"{(long)delay.TotalSeconds}")]);
 
     static RedisCommand Pause(TimeSpan time) => new("CLIENT", "PAUSE", Milliseconds(time), "WRITE");
 

@@ -380,7 +380,7 @@ public sealed class RedisContainer : IContainer
 
         if (NodesFile.Read(Data) is null or { IsMaster: true, Slots.IsEmpty: true })
         {
-            directives[CopyHold.DelayDirective] = CopyHold.InfiniteDelay;
+            directives[FullSyncBlock.DelayDirective] = FullSyncBlock.InfiniteDelay;
         }
     }
 

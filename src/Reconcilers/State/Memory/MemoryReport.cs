@@ -34,7 +34,7 @@ public enum ThrottleCause
     CopyAborted,
     Stopped,
 
-    /// <summary>The operator delays full syncs by raising the master's <see cref="CopyHold.DelayDirective"/>.</summary>
+    /// <summary>The operator delays full syncs by raising the master's <see cref="FullSyncBlock.DelayDirective"/>.</summary>
     CopiesDelayed,
 }
 

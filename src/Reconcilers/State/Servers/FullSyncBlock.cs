@@ -5,7 +5,8 @@ namespace Slotwise.Reconcilers.State;
 /// of that predecessor may have been unreachable when gate.sh checked, and would sync from the empty server on its
 /// return. So gate.sh starts the server with an endless sync delay: the replica waits, and keeps its keys (law 5).
 /// </summary>
-public static class CopyHold
+/// <remarks>A comment in gate.sh cites this file as CopyHold.cs.</remarks>
+public static class FullSyncBlock
 {
     public const string DelayDirective = "repl-diskless-sync-delay";
     public const string InfiniteDelay = "2147483647";

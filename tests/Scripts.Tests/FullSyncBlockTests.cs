@@ -3,7 +3,7 @@ using Slotwise.Redis;
 
 namespace Slotwise.Scripts.Tests;
 
-public sealed class CopyHoldTests
+public sealed class FullSyncBlockTests
 {
     public static TheoryData<string, string, string> Images => ScriptedCluster.Images;
 
@@ -29,7 +29,7 @@ public sealed class CopyHoldTests
         await Task.Delay(TimeSpan.FromSeconds(2.5));
         Assert.Equal(10, await replica.KeysAsync());
 
-        await master.AskAsync(ServerCommands.ConfigSet(CopyHold.DelayDirective, "0"));
+        await master.AskAsync(ServerCommands.ConfigSet(FullSyncBlock.DelayDirective, "0"));
         await Eventually.HoldsAsync("the replica copies", async () => await replica.KeysAsync() == 0 ? null : "no");
     }
 }
