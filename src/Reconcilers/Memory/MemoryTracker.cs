@@ -58,7 +58,7 @@ public sealed class MemoryTracker(string pod)
     /// <summary>Whether the spec enables the AOF. INFO reports it as off during a replica's full sync.</summary>
     public bool IsAofEnabled { get; set; }
 
-    public FileForks Persistence { get; } = new();
+    public PersistenceForks Persistence { get; } = new();
 
     /// <summary>Whether the fork serves a full sync or a slot migration, so that a command can abort it.</summary>
     public bool IsSendingKeys =>

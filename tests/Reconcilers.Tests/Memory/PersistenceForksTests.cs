@@ -3,9 +3,9 @@ using Slotwise.Redis;
 
 namespace Slotwise.Reconcilers.Tests.Memory;
 
-public sealed class FileForksTests
+public sealed class PersistenceForksTests
 {
-    readonly FileForks _forks = new() { Volume = 1000, PodKillsForks = true };
+    readonly PersistenceForks _forks = new() { Volume = 1000, PodKillsForks = true };
 
     [Theory]
     [InlineData(500, true)]
@@ -43,7 +43,7 @@ public sealed class FileForksTests
 
         Assert.Equal(
             "{title} {listen-addr} {server-mode}end-fork-8. files 1a2b volume 80% full",
-            FileForks.WithKillRequest(FileForks.WithKillRequest(Title, 7), 8));
+            PersistenceForks.WithKillRequest(PersistenceForks.WithKillRequest(Title, 7), 8));
     }
 
     bool ForkAndExhaust(int second, long file, string more = "role:master")

@@ -5,7 +5,8 @@ namespace Slotwise.Reconcilers.Memory;
 /// No Redis command aborts such a fork, so the guard asks the memory watchdog in start.sh. The server soon retries, and
 /// succeeds once writes have slowed. A fork that cannot be postponed must complete, using <see cref="LongPauses"/>.
 /// </summary>
-public sealed class FileForks
+/// <remarks>A comment in start.sh cites this file as FileForks.cs.</remarks>
+public sealed class PersistenceForks
 {
     /// <summary>
     /// How long a server's AOF rewrites or RDB saves may keep being aborted to save memory. Meanwhile its RDB file
