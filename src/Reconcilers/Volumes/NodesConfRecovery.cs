@@ -6,7 +6,8 @@ namespace Slotwise.Reconcilers.Volumes;
 /// Reconstructs what a damaged nodes.conf must contain for its server to be its shard's master. With a new node ID and
 /// no slots, the server would learn that another one owns the slots of its keys, and delete those keys.
 /// </summary>
-static class LostTable
+/// <remarks>A comment in dataset.sh cites this file as LostTable.cs.</remarks>
+static class NodesConfRecovery
 {
     /// <summary>
     /// Returns the node ID, config epoch and slots as <c>ID,EPOCH,SLOTS</c>, from which the pod's dataset.sh rebuilds a
