@@ -122,13 +122,13 @@ public sealed class ModuleStartTests
         await ServesAsync(pod);
         await Eventually.HoldsAsync("the script has closed the module", async () =>
             (await pod.AskAsync(ServerCommands.AclList)).FirstOrDefault(line =>
-                !ClosedModules.Match(AclUser.Parse(line)!, [Tally])));
+                !DeniedModules.Match(AclUser.Parse(line)!, [Tally])));
         var report = await pod.AskAsync(ServerCommands.ConfigGet(MissingPrograms.Directive));
         Assert.Equal([Tally], PodModules.Read(report).Loaded);
-        var live = ClosedModules.Deny(App, [Tally], await pod.AskAsync(ModuleCommands.CommandsOf("tally")));
+        var live = DeniedModules.Deny(App, [Tally], await pod.AskAsync(ModuleCommands.CommandsOf("tally")));
         await pod.AskAsync(ServerCommands.AclSetUser("live", live.SetUserArguments));
         var users = await pod.AskAsync(ServerCommands.AclList);
-        Assert.All(users, line => Assert.True(ClosedModules.Match(AclUser.Parse(line)!, [Tally]), line));
+        Assert.All(users, line => Assert.True(DeniedModules.Match(AclUser.Parse(line)!, [Tally]), line));
         foreach (var user in (string[])[AclUser.Default, App.Name, "live"])
         {
             await using var client = await pod.ConnectAsync();

@@ -33,8 +33,8 @@ public static class AddModules
     }
 
     static bool IsDenied(ClusterView view, Member member, string file) =>
-        ClosedModules.OnServer(view, member).Contains(file)
-        || member.Server.Users?.Any(user => user.Name == AclUser.Default && ClosedModules.ForUser(user).Contains(file))
+        DeniedModules.OnServer(view, member).Contains(file)
+        || member.Server.Users?.Any(user => user.Name == AclUser.Default && DeniedModules.ForUser(user).Contains(file))
             == true;
 
     static List<Refusal> FindLoadErrors(ClusterView view)

@@ -68,7 +68,7 @@ public static class RemoveModules
             return pod.IsRunning ? $"{pod.Name} does not list its users" : null;
         }
 
-        return users.FirstOrDefault(user => !ClosedModules.Match(user, ClosedModules.OnServer(view, member)))
+        return users.FirstOrDefault(user => !DeniedModules.Match(user, DeniedModules.OnServer(view, member)))
             is { } open
             ? $"user {open} of {member} may still call the commands; delete that user if the spec does not have it"
             : null;

@@ -101,7 +101,7 @@ public sealed record SearchModuleUsage(
             return (position, StepOutcome.Skipped($"{server} has restarted"));
         }
 
-        var (names, commands) = await ClosedModules.DescribeAsync(session, Files, cancellationToken);
+        var (names, commands) = await DeniedModules.DescribeAsync(session, Files, cancellationToken);
         var (cursor, use) = (FindSetting(server, info, names) ?? await FindRuleAsync(master, commands)) is { } setting
             ? (position.Cursor, setting)
             : await FindKeyAsync(master, names, position.Cursor, context.Time);

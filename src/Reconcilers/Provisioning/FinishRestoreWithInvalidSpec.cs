@@ -62,7 +62,7 @@ public static class FinishRestoreWithInvalidSpec
         var surplus = FindServers(view, user => job.Surplus.Contains(user.Name));
         var step = new SetUsers(changes, job.Surplus, surplus, ObjectReference.Of(secret), access.Reported)
         {
-            Denied = ClosedModules.Of(view),
+            Denied = DeniedModules.Of(view),
         };
         return changes is [] && surplus is [] ? [] : [step];
     }

@@ -57,7 +57,7 @@ public static class ManageUsers
         {
             steps.Add(new SetUsers(changes, access.Surplus, surplus, ObjectReference.Of(secret), access.Reported)
             {
-                Denied = ClosedModules.Of(view),
+                Denied = DeniedModules.Of(view),
             });
         }
 

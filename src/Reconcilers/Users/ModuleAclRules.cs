@@ -32,7 +32,7 @@ public static class ModuleAclRules
     /// accept may still keep that new server from starting.
     /// </summary>
     public static bool MayOutliveModule(ClusterView view) => view.Members is [var first, ..]
-        && ClosedModules.OnServer(view, first)
+        && DeniedModules.OnServer(view, first)
             .Any(file => view.Members.All(member => PodModules.Of(member).Loaded.Contains(file)));
 
     static IEnumerable<string> Names(AclUser user) =>

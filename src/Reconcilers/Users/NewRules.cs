@@ -44,7 +44,7 @@ public static class NewRules
             servers.FindAll(server => !reported.AreAmong(user, server.Server.Users!)),
             first => new SetUsers([new(user, [first.Reference])], [], [], SecretOf(view), reported)
             {
-                Denied = ClosedModules.Of(view),
+                Denied = DeniedModules.Of(view),
             })
         {
             // No soak time is needed: bad rules can crash a server only when it lists its users, and every reconcile

@@ -63,7 +63,7 @@ public sealed record SetUsers(
         foreach (var server in cluster.Servers)
         {
             List<string> denied = [.. Denied.Where(on => on.Server.Pod == server.Name).Select(on => on.File)];
-            var given = users.ConvertAll(user => ClosedModules.Deny(
+            var given = users.ConvertAll(user => DeniedModules.Deny(
                 ReadOnlyAcl.Apply(user, cluster.Seen.CredentialsSecret, moduleCommands: []), denied, commands: []));
             server.Users = server.Users is null
                 ? null
@@ -161,11 +161,11 @@ public sealed record SetUsers(
                 {
                     var (_, commands) = files.Count == 0
                         ? ([], [])
-                        : await ClosedModules.DescribeAsync(session, files, cancellationToken);
+                        : await DeniedModules.DescribeAsync(session, files, cancellationToken);
                     var ofModules = ReadOnlyAcl.AppliesToModules(secret)
-                        ? await ClosedModules.ListCommandsAsync(session, cancellationToken)
+                        ? await DeniedModules.ListCommandsAsync(session, cancellationToken)
                         : [];
-                    return ClosedModules.Deny(ReadOnlyAcl.Apply(user, secret, ofModules), files, commands);
+                    return DeniedModules.Deny(ReadOnlyAcl.Apply(user, secret, ofModules), files, commands);
                 }
 
                 Failures.Add(objection);

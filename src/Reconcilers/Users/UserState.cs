@@ -98,7 +98,7 @@ public sealed class UserState
     public IReadOnlyList<ServerReference> ServersLacking(AclUser user) =>
     [
         .. from member in _view.Members
-           where member.Server.Users is { } users && !Has(users, user, ClosedModules.OnServer(_view, member))
+           where member.Server.Users is { } users && !Has(users, user, DeniedModules.OnServer(_view, member))
            select member.Reference,
     ];
 
@@ -141,7 +141,7 @@ public sealed class UserState
     bool Has(IReadOnlyList<AclUser> users, AclUser wanted, IReadOnlyList<string> deniedModules) =>
         users.FirstOrDefault(user => user.Name == wanted.Name) is { } reported
         && wanted.MatchesPasswordsOf(reported)
-        && ClosedModules.Match(reported, deniedModules)
+        && DeniedModules.Match(reported, deniedModules)
         && ReadOnlyAcl.Matches(
             reported, WriteState.Of(_view).Current, ModuleStages.Read(_view.Observation.CredentialsSecret))
         && Reported.AreSame(wanted, reported);

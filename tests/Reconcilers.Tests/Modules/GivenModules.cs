@@ -61,7 +61,7 @@ static class GivenModules
         return seen with { Objects = seen.Objects with { Secrets = [noted] } };
     });
 
-    static AclUser Close(AclUser user) => ClosedModules.Deny(user, [Tally], []);
+    static AclUser Close(AclUser user) => DeniedModules.Deny(user, [Tally], []);
 
     static Given Pods(this Given given, Func<ClusterObservation, PodObservation, PodObservation> change) =>
         given.Observed(seen => seen with { Pods = [.. seen.Pods.Select(pod => change(seen, pod))] });

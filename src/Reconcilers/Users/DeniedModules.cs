@@ -7,7 +7,8 @@ namespace Slotwise.Reconcilers.Users;
 /// Denies clients the commands of modules that some server lacks or soon will lack, so that no master stores a value
 /// that another server cannot load. start.sh does the same when a server starts.
 /// </summary>
-public static class ClosedModules
+/// <remarks>A comment in dataset.sh cites this file as ClosedModules.cs.</remarks>
+public static class DeniedModules
 {
     /// <summary>
     /// The prefix of an ACL selector that grants nothing. It records in a user's rules which module's commands are
