@@ -163,8 +163,8 @@ public sealed class GateSituationTests
             Start = start,
             IsAtService = start is not null && (await pod.MyselfAsync()).Ip != pod.Address,
             HoldsCopies = start is not null
-                && (await pod.AskAsync(ServerCommands.ConfigGet(FullSyncBlock.DelayDirective)))[FullSyncBlock.DelayDirective]
-                    == FullSyncBlock.InfiniteDelay,
+                && (await pod.AskAsync(ServerCommands.ConfigGet(FullSyncBlock.DelayDirective)))
+                    [FullSyncBlock.DelayDirective] == FullSyncBlock.InfiniteDelay,
         };
     }
 

@@ -7,7 +7,8 @@ namespace Slotwise.Reconcilers.Addresses;
 
 /// <summary>
 /// Lets a server serve full syncs again once it is in sync or leads its shard. A new, empty server starts with an
-/// endless sync delay (<see cref="FullSyncBlock"/>), so that its predecessor's replicas do not copy it and lose their keys.
+/// endless sync delay (<see cref="FullSyncBlock"/>), so that its predecessor's replicas do not copy it and lose their
+/// keys.
 /// </summary>
 public static class AllowFullSyncs
 {

@@ -87,7 +87,8 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
         {
             var query = ServerCommands.ConfigGet(VolumeReport.Directive);
             var title = query.Read((await SendAsync([query]))[0])[VolumeReport.Directive];
-            await SendAsync([ServerCommands.ConfigSet(VolumeReport.Directive, PersistenceForks.WithKillRequest(title, fork))]);
+            await SendAsync(
+                [ServerCommands.ConfigSet(VolumeReport.Directive, PersistenceForks.WithKillRequest(title, fork))]);
         }
         catch (RedisException)
         {

@@ -33,7 +33,9 @@ public static class ReportDamagedFiles
             return $"{problem}, and its volume has no room for a repair: raise spec.storage.size";
         }
 
-        var value = damage.IsNodesConf ? NodesConfRecovery.Describe(view, pod, damage.NodeId) : damage.NodeId.ToString();
+        var value = damage.IsNodesConf
+            ? NodesConfRecovery.Describe(view, pod, damage.NodeId)
+            : damage.NodeId.ToString();
         if (value is null || !IsBestCopy(view, pod))
         {
             return null;

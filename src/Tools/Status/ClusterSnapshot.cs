@@ -89,7 +89,9 @@ sealed record ClusterSnapshot(RedisCluster Resource, IReadOnlyList<PodSnapshot> 
     {
         var pods = Pods.Where(pod => pod.Shard == shard).ToList();
         var resolver = new PodResolver(NamespacedName.Of(Resource));
-        var believed = Pods.SelectMany(pod => pod.ClusterNodes).Where(node => !node.Slots.IsEmpty).Select(resolver.PodOf);
+        var believed = Pods.SelectMany(pod => pod.ClusterNodes)
+            .Where(node => !node.Slots.IsEmpty)
+            .Select(resolver.PodOf);
         return pods.Where(pod => pod.Server is { Myself: { IsMaster: true, Slots.IsEmpty: false } })
                 .MaxBy(pod => pod.Server!.Myself.ConfigEpoch)
             ?? pods.Find(pod => pod.Server is null && (pods.Count == 1 || believed.Contains(pod.Name)))

@@ -47,7 +47,8 @@ sealed partial record TestCluster(KubernetesFixture Kubernetes, string Name, str
     }
 
     /// <summary>The pod of a node in a server's table.</summary>
-    public string PodOf(Redis.ClusterNode node) => new Reconcilers.Objects.PodResolver(new(Namespace, Name)).PodOf(node)!;
+    public string PodOf(Redis.ClusterNode node) =>
+        new Reconcilers.Objects.PodResolver(new(Namespace, Name)).PodOf(node)!;
 
     public string Manifest(int shards, int replicas, params string[] more) => $"""
         apiVersion: {RedisClusterLabels.Group}/v1beta1

@@ -34,7 +34,9 @@ public enum ThrottleCause
     CopyAborted,
     Stopped,
 
-    /// <summary>The operator delays full syncs by raising the master's <see cref="FullSyncBlock.DelayDirective"/>.</summary>
+    /// <summary>
+    /// The operator delays full syncs by raising the master's <see cref="FullSyncBlock.DelayDirective"/>.
+    /// </summary>
     CopiesDelayed,
 }
 
