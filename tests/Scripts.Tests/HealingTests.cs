@@ -192,9 +192,7 @@ public sealed class HealingTests
             _ => "*.base.rdb",
         });
 
-        // The killed server may hold its lock on nodes.conf for a moment longer.
         var text = damage == Damage.Table ? new string('x', 400) : await File.ReadAllTextAsync(file, Encoding.Latin1);
-        File.Delete(file);
         var damaged = damage switch
         {
             Damage.BaseValue => text.Replace("file77", "fill77", StringComparison.Ordinal),

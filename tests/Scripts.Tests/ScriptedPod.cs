@@ -12,7 +12,15 @@ namespace Slotwise.Scripts.Tests;
 sealed class ScriptedPod : IAsyncDisposable
 {
     // the shell outlives nobody: its input closes when this process is gone
-    const string RunUntilInputCloses = "log=$1; shift; \"$@\" >> \"$log\" 2>&1 & echo $!; read -r _; kill -9 $! 2>/dev/null; wait";
+    const string RunUntilInputCloses = """
+        log=$1; shift
+        "$@" >> "$log" 2>&1 &
+        echo $!
+        read -r _
+        # bwrap outlives a killed first process until all others have exited too, and so have released their files.
+        { kill -9 $(cat /proc/$!/task/$!/children) || kill -9 $!; } 2>/dev/null
+        wait
+        """;
 
     static readonly RedisConnectionOptions Patient = new() { ConnectTimeout = TimeSpan.FromSeconds(1), CommandTimeout = TimeSpan.FromSeconds(5) };
 
