@@ -1,9 +1,9 @@
 # The operator's image: one native program over the C library and OpenSSL, without a shell, run as nobody in particular.
 # For both architectures: docker buildx build --platform linux/amd64,linux/arm64 .
-ARG DOTNET=10.0
-ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:${DOTNET}-noble
+ARG DOTNET=11.0
+ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:${DOTNET}-resolute
 # "extra" has the time zones, which schedules of backups need.
-ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/runtime-deps:${DOTNET}-noble-chiseled-extra
+ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/runtime-deps:${DOTNET}-resolute-chiseled-extra
 
 FROM --platform=$BUILDPLATFORM $SDK_IMAGE AS build
 ARG TARGETARCH

@@ -9,7 +9,7 @@ export DOTNET_NOLOGO := 1
 export TESTINGPLATFORM_TELEMETRY_OPTOUT := 1
 
 # The simulation does nothing but compute: memory that is collected seldom, and code that is made better from the first moment on.
-SIMULATION = DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0 tests/Simulation/bin/$(CONFIGURATION)/net10.0/Slotwise.Simulation
+SIMULATION = DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0 tests/Simulation/bin/$(CONFIGURATION)/net11.0/Slotwise.Simulation
 
 .PHONY: help demo cluster cluster-down setup restore build lint manifests downloads clean unit test test-all smoke \
 	analyzed test-cluster docs \
@@ -57,10 +57,10 @@ lint: analyzed ## run the analyzers; check formatting, shell scripts and workflo
 
 manifests: ## generate the CRDs, the roles and the reference
 	@build/compile.sh tests/Operator.Tests
-	@UPDATE_GOLDEN=1 tests/Operator.Tests/bin/$(CONFIGURATION)/net10.0/Slotwise.Operator.Tests -noLogo -noColor -reporter quiet -class "*.RightsTests"
+	@UPDATE_GOLDEN=1 tests/Operator.Tests/bin/$(CONFIGURATION)/net11.0/Slotwise.Operator.Tests -noLogo -noColor -reporter quiet -class "*.RightsTests"
 	@build/manifests.sh
 	@build/compile.sh tests/Reconcilers.Tests
-	@UPDATE_GOLDEN=1 tests/Reconcilers.Tests/bin/$(CONFIGURATION)/net10.0/Slotwise.Reconcilers.Tests -noLogo -noColor -reporter quiet -class "*.ReferencePageTests"
+	@UPDATE_GOLDEN=1 tests/Reconcilers.Tests/bin/$(CONFIGURATION)/net11.0/Slotwise.Reconcilers.Tests -noLogo -noColor -reporter quiet -class "*.ReferencePageTests"
 
 docs: ## the manual as a site, into dist/site
 	@build/docs.sh
@@ -169,103 +169,103 @@ steps: ## the operator's steps in 200 simulated worlds, into dist/steps.txt; a r
 
 bench-ready: ## time to Ready
 	@build/compile.sh bench/Bench
-	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench ready
+	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench ready
 
 bench-regression: RELEASE ?= efe4e315
 bench-regression: ## Ready, failover, the CLI's start and memory, beside a release (RELEASE=COMMIT)
 	@build/compile.sh bench/Bench
 	@[ -x dist/$(RELEASE)/program/slotwise ] || { mkdir -p dist/$(RELEASE) && git archive $(RELEASE) | tar -x -C dist/$(RELEASE) \
-		&& dist/$(RELEASE)/build/program.sh dist/$(RELEASE)/program; }
-	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench regression dist/$(RELEASE)/program/slotwise
+		&& cp global.json dist/$(RELEASE) && dist/$(RELEASE)/build/program.sh dist/$(RELEASE)/program; }
+	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench regression dist/$(RELEASE)/program/slotwise
 
 bench-scale: ## time to scale
 	@build/compile.sh bench/Bench
-	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench scale
+	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench scale
 
 bench-outage: ## how long clients wait in failovers (RUNS=20, PART=handover, cut or zone)
 	@build/compile.sh bench/Bench
-	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench outage $(PART) $(RUNS)
+	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench outage $(PART) $(RUNS)
 
 bench-addresses: ## failovers with Service addresses
 	@build/compile.sh bench/Bench
-	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench addresses
+	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench addresses
 
 bench-copy: ## a full, busy shard; PART=hex, text, link, link-packed, large, hot or unfragmented
 	@build/compile.sh bench/Bench
-	@IMAGES=$${IMAGES-redis:8.8} build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench copy $(PART)
+	@IMAGES=$${IMAGES-redis:8.8} build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench copy $(PART)
 
 bench-sizing: setup ## the memory and disk that keys, forks and connections take
 	@build/compile.sh bench/Bench
-	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench sizing
+	@bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench sizing
 
 bench-forward: ## slotwise port-forward
 	@build/compile.sh bench/Bench
-	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench forward
+	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench forward
 
 bench-gateway: setup ## the gateway
 	@build/compile.sh bench/Bench
 	@build/program.sh dist/program
-	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench gateway
+	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench gateway
 
 bench-form: setup ## forming a cluster
 	@build/compile.sh bench/Bench
-	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench form
+	@bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench form
 
 bench-idle: setup ## a settled pass, and an idle pod
 	@build/compile.sh bench/Bench
-	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench idle
-	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench idle pod
+	@bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench idle
+	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench idle pod
 
 bench-footprint: setup ## the operator's memory and requests
 	@build/compile.sh bench/Bench
 	@build/program.sh dist/program
-	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench footprint
-	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench footprint one
+	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench footprint
+	@build/on-cluster.sh bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench footprint one
 
 bench-top: setup ## slotwise top and keys; PART=cost, shards or keys
 	@build/compile.sh bench/Bench
 	@build/program.sh dist/program
-	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench top $(PART)
+	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench top $(PART)
 
 bench-shards: setup ## one large cluster, on replayed answers (SHARDS=250)
 	@build/compile.sh bench/Bench
 	@build/program.sh dist/program
-	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench shards $(or $(SHARDS),250)
+	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench shards $(or $(SHARDS),250)
 
 bench-moves: setup ## slot moves; PART=empty, keys, many, big, packing or jobs
 	@build/compile.sh bench/Bench
-	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench moves $(PART)
+	@bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench moves $(PART)
 
 bench-growth: setup ## how the cost of moves grows
 	@build/compile.sh bench/Bench
-	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench growth
+	@bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench growth
 
 bench-backup: setup ## a backup, beside redis-cli; PART=uploads only measures a distant store
 	@build/compile.sh bench/Bench
-	@$(if $(filter uploads,$(PART)),true,bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench backup)
+	@$(if $(filter uploads,$(PART)),true,bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench backup)
 	@# With the heap of a backup Job that has its default limit of 128 MiB.
-	@DOTNET_GCHeapHardLimit=6000000 bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench uploads
+	@DOTNET_GCHeapHardLimit=6000000 bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench uploads
 
 bench-restore: setup ## a restore, beside redis-cli
 	@build/compile.sh bench/Bench
-	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench restore
+	@bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench restore
 
 bench-history: setup ## archiving and replays; PART=cpu, memory, requests, replay or size
 	@build/compile.sh bench/Bench
-	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench history $(PART)
+	@bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench history $(PART)
 
 bench-import: setup ## the import of an append-only file, beside a server's load and a restore
 	@build/compile.sh bench/Bench
-	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench import
+	@bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench import
 
 bench-follow: setup ## the follower's copy, lag and memory, beside REPLICAOF and a restore
 	@build/compile.sh bench/Bench
-	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench follow
+	@bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench follow
 
 bench-resp: ## the readers of RESP that stream, beside the one that builds values
 	@build/compile.sh bench/Bench
-	@DOTNET_TieredPGO=0 bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench resp
+	@DOTNET_TieredPGO=0 bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench resp
 
 bench-local: ## localkube
 	@build/compile.sh bench/Bench
-	@bench/Bench/bin/$(CONFIGURATION)/net10.0/Slotwise.Bench local
+	@bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench local

@@ -6,7 +6,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 if ! command -v dotnet > /dev/null; then
-    echo "This needs the .NET 10 SDK on the PATH: https://dotnet.microsoft.com/download/dotnet/10.0" >&2
+    echo "This needs the .NET 11 SDK on the PATH: https://dotnet.microsoft.com/download/dotnet/11.0" >&2
     exit 1
 fi
 

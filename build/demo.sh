@@ -138,7 +138,7 @@ back_up_and_restore() {
 }
 
 load_application() {
-    build/image.sh slotwise/counter:1 "samples/counter/bin/${CONFIGURATION:-Release}/net10.0/Slotwise.Counter" \
+    build/image.sh slotwise/counter:1 "samples/counter/bin/${CONFIGURATION:-Release}/net11.0/Slotwise.Counter" \
         dist/counter.tar && build/load-image.sh dist/counter.tar
 }
 counted() { kubectl logs deployment/counter | grep '^counted' | tail -n 1; }

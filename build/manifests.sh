@@ -8,7 +8,7 @@ folder=$(mktemp -d)
 written=$folder/install
 trap 'rm -rf "$folder"' EXIT
 build/compile.sh tools/CrdGenerator
-"tools/CrdGenerator/bin/${CONFIGURATION:-Release}/net10.0/Slotwise.CrdGenerator" "$folder"
+"tools/CrdGenerator/bin/${CONFIGURATION:-Release}/net11.0/Slotwise.CrdGenerator" "$folder"
 install -m 644 "$folder"/*.yaml config/crd
 install -m 644 "$folder"/*.yaml charts/slotwise/crds
 

@@ -46,7 +46,7 @@ start_build() {
     step "Building the operator, and downloading what is missing"
     mkdir -p "$root/dist"
     if [ -n "$is_demo" ]; then
-        export SLOTWISE_PROGRAM=$root/src/Operator/bin/${CONFIGURATION:-Release}/net10.0/slotwise
+        export SLOTWISE_PROGRAM=$root/src/Operator/bin/${CONFIGURATION:-Release}/net11.0/slotwise
         detach "$root/build/compile.sh" samples/Demo.slnf
     elif can_install; then
         export SLOTWISE_PROGRAM=$root/dist/program/slotwise
@@ -191,7 +191,7 @@ is_demo=
 [ "$1" != --demo ] || { is_demo=yes; shift; }
 image=slotwise/slotwise:$(sed -n 's/^appVersion: //p' "$root/$chart/Chart.yaml")
 [ -z "${IMAGE:-}" ] || [[ ${IMAGE##*/} == *:* ]] || fail "IMAGE=$IMAGE: say its tag too, such as $IMAGE:${image##*:}"
-have dotnet || fail "this needs the .NET 10 SDK on the PATH: https://dotnet.microsoft.com/download/dotnet/10.0"
+have dotnet || fail "this needs the .NET 11 SDK on the PATH: https://dotnet.microsoft.com/download/dotnet/11.0"
 [ -n "${KUBECONFIG:-}" ] || check_port
 if [ -n "${KUBECONFIG:-}" ]; then
     use_theirs

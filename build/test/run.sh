@@ -66,7 +66,7 @@ run() {
     judge "$name" $code $((SECONDS - start))
 }
 
-program_of() { echo "tests/$1/bin/${CONFIGURATION:-Release}/net10.0/Slotwise.$1"; }
+program_of() { echo "tests/$1/bin/${CONFIGURATION:-Release}/net11.0/Slotwise.$1"; }
 
 # usage: lane SUITE...: one after the other. Lanes that run side by side may name the same suites, and so share them.
 lane() {

@@ -8,6 +8,9 @@ using static Slotwise.Data.Streams.EncryptionKey;
 namespace Slotwise.Data.Streams;
 
 /// <summary>Compresses and encrypts files. When reading, it detects the format from the first bytes.</summary>
+/// <remarks>
+/// It uses ZstdSharp, because .NET's <c>ZstandardStream</c> ends without an error if a later frame's start is damaged.
+/// </remarks>
 static class FileCodec
 {
     const int BufferLength = 128 << 10;

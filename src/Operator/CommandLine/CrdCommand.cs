@@ -29,7 +29,7 @@ static class CrdCommand
             using var api = result.GetValue(apply) ? new KubernetesApi(kubernetes.Load(result), TimeProvider.System) : null;
             foreach (var (index, kind) in ResourceKind.All.Index())
             {
-                await result.InvocationConfiguration.Output.WriteAsync(api is null
+                result.InvocationConfiguration.Output.Write(api is null
                     ? (index == 0 ? "" : "---\n") + kind.ReadDefinition()
                     : await ApplyAsync(api, kind, cancellationToken));
             }

@@ -41,8 +41,8 @@ static class CommandHost
     }
 
     /// <summary>
-    /// Completes when all background services have stopped, or throws as soon as one fails. The host itself only logs
-    /// a failure and shuts down, which would give exit code 0.
+    /// Completes when all background services have stopped, or throws as soon as one fails. The host itself throws
+    /// only after all other services have stopped.
     /// </summary>
     /// <param name="shutdown">The token that requests the shutdown. After that, cancellation is no failure.</param>
     public static async Task WaitForServicesAsync(this IHost host, CancellationToken shutdown)

@@ -9,12 +9,17 @@ namespace Slotwise.Operator.Hosting;
 /// <summary>Builds and runs the host of <c>slotwise gateway</c>.</summary>
 static class GatewayHost
 {
+    public static IHostBuilder CreateBuilder(GatewayOptions options, int healthPort) => CommandHost
+        .CreateBuilder(LogLevel.Information, HealthEndpoints.OnPort(healthPort))
+        .ConfigureServices(services => AddGateway(services, options));
+
+    public static Task<int> RunAsync(GatewayOptions options, int healthPort, CancellationToken cancellationToken) =>
+        RunAsync(CreateBuilder(options, healthPort).Build(), cancellationToken);
+
+    /// <summary>Runs the host until the token is cancelled or a service fails, and disposes it.</summary>
     /// <returns>The exit code: 0 after a requested shutdown, and 1 after a failure.</returns>
-    public static async Task<int> RunAsync(GatewayOptions options, int healthPort, CancellationToken cancellationToken)
+    public static async Task<int> RunAsync(IHost host, CancellationToken cancellationToken)
     {
-        var host = CommandHost.CreateBuilder(LogLevel.Information, HealthEndpoints.OnPort(healthPort))
-            .ConfigureServices(services => AddGateway(services, options))
-            .Build();
         try
         {
             await host.StartCommandAsync();
@@ -37,9 +42,9 @@ static class GatewayHost
     static async Task<int> WaitForExitAsync(IHost host, CancellationToken cancellationToken)
     {
         var log = host.Services.GetRequiredService<GatewayLog>();
-        await host.WaitForShutdownAsync(cancellationToken);
         try
         {
+            await host.WaitForShutdownAsync(cancellationToken);
             await host.WaitForServicesAsync(cancellationToken);
             log.Ended();
             return 0;

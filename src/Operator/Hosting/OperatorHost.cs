@@ -80,7 +80,8 @@ static class OperatorHost
         }
         catch (Exception error) when (error is not LeadershipLostException)
         {
-            await shutdown;
+            // The shutdown releases the lease, and then rethrows the same failure.
+            await shutdown.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             var line = ErrorText.TryDescribe(error);
             log.Failed(line is null ? error : null, line ?? error.Message);
             return 1;

@@ -40,7 +40,7 @@ public static class KeepHostnames
     /// <summary>Whether masters announce hostnames but new pods will not, with <c>spec.announce</c> unset.</summary>
     public static bool AreBeingDropped(ClusterView view) =>
         view.Spec is { Announce: null, Tls: null }
-        && view.Masters.Any() && view.Masters.All(master => master.Server.Myself.Hostname.Length > 0)
+        && view.Masters.Count > 0 && view.Masters.All(master => master.Server.Myself.Hostname.Length > 0)
         && !ConfigState.Of(view).KeepsHostnames;
 
     public static bool AreKept(ClusterView view) =>

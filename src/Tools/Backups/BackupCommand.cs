@@ -103,7 +103,7 @@ sealed class BackupCommand
             var done = await TransferView.ShowAsync(export.Progress, () => export.RunAsync(directory, token));
             if (!backup.Consistent)
             {
-                await Console.Error.WriteLineAsync("Warning: the backup's shards are of different moments.");
+                Console.Error.WriteLine("Warning: the backup's shards are of different moments.");
             }
 
             _options.Print(result, done, BackupJson.Default.ExportResult, Describe);

@@ -35,7 +35,7 @@ static class JobCommand
             var text = Environment.GetEnvironmentVariable(JobTask.Variable)
                 ?? throw new UserErrorException("this runs only in the operator's Jobs: use slotwise backup or import");
             var report = await RunAsync(JsonSerializer.Deserialize(text, JobJson.Default.JobTask)!, token);
-            await result.InvocationConfiguration.Output.WriteLineAsync($"{report.Reason}: {report.Message}");
+            result.InvocationConfiguration.Output.WriteLine($"{report.Reason}: {report.Message}");
             report = report with { Message = KeyText.Redact(report.Message) };
             while (report.ToJson().Length > MaxReportLength && report.Message.Length > 0)
             {

@@ -29,7 +29,7 @@ static class RedisBackupRun
             Spec = new() { Cluster = cluster, Pinned = true },
         };
         await source.Writer.CreateAsync(backup, token);
-        await Console.Error.WriteLineAsync(
+        Console.Error.WriteLine(
             $"Created the pinned RedisBackup {name}. It continues if this command exits.");
         string? shown = null;
         for (var waited = Stopwatch.StartNew(); ;)
@@ -51,7 +51,7 @@ static class RedisBackupRun
             if (phase != shown)
             {
                 shown = phase;
-                await Console.Error.WriteLineAsync(phase);
+                Console.Error.WriteLine(phase);
             }
 
             await Task.Delay(TimeSpan.FromSeconds(1), token);

@@ -123,7 +123,7 @@ sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, I
             throw;
         }
 
-        await Console.Error.WriteLineAsync($"Pod {_key.Name} replays append-only files.");
+        Console.Error.WriteLine($"Pod {_key.Name} replays append-only files.");
         for (var waited = Stopwatch.StartNew(); StateOf(pod)?.Running is null;)
         {
             if (DescribeExit(pod) is not null || waited.Elapsed > StartTimeout)

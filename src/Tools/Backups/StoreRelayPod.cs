@@ -35,7 +35,7 @@ sealed class StoreRelayPod(KubernetesApi api, NamedStore named) : IAsyncDisposab
             using var relay = new StoreRelay(address, result.GetRequiredValue(hash));
             using var listener = new TcpListener(IPAddress.Loopback, 0);
             listener.Start();
-            await Console.Out.WriteLineAsync($"{Listening}{((IPEndPoint)listener.LocalEndpoint).Port}");
+            Console.Out.WriteLine($"{Listening}{((IPEndPoint)listener.LocalEndpoint).Port}");
             await relay.ServeAsync(listener, token);
         });
         return command;
@@ -49,7 +49,7 @@ sealed class StoreRelayPod(KubernetesApi api, NamedStore named) : IAsyncDisposab
         await _pod.CreateAsync(
             (settings, isOpenShift) => JobObjects.BuildRelayPod(named.Spec, task, settings, arguments, isOpenShift),
             token);
-        await Console.Error.WriteLineAsync($"Pod {_pod.Name} is opening {named.Place}.");
+        Console.Error.WriteLine($"Pod {_pod.Name} is opening {named.Place}.");
         var port = await AwaitPortAsync(token);
         return new RelayedStore(named.Place, password, limit => ConnectAsync(port, limit));
     }

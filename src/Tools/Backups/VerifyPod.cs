@@ -27,7 +27,7 @@ static class VerifyPod
             var text = Environment.GetEnvironmentVariable(JobTask.Variable)
                 ?? throw new UserErrorException("this runs only in the pods that slotwise backup starts");
             var task = JsonSerializer.Deserialize(text, JobJson.Default.JobTask)!;
-            await Console.Error.WriteLineAsync(await ReplayAsync(task, result.GetValue(ns), token));
+            Console.Error.WriteLine(await ReplayAsync(task, result.GetValue(ns), token));
             await JobCommand.LoaderOf(task)!.StopAsync(token);
         });
         return command;
@@ -45,7 +45,7 @@ static class VerifyPod
             (settings, isOpenShift) =>
                 JobObjects.BuildVerifyPod(cluster, pod.Name, task, settings, arguments, isOpenShift),
             token);
-        await Console.Error.WriteLineAsync($"Pod {pod.Name} replays from {named.Place}.");
+        Console.Error.WriteLine($"Pod {pod.Name} replays from {named.Place}.");
         for (string? shown = null; ; await Task.Delay(PollInterval, token))
         {
             var state = await pod.CheckAsync(mayTakeLong: true, token);
@@ -60,7 +60,7 @@ static class VerifyPod
 
             if (last is not null && last != shown && !IsResult(last))
             {
-                await Console.Error.WriteLineAsync(shown = last);
+                Console.Error.WriteLine(shown = last);
             }
         }
     }

@@ -67,7 +67,7 @@ static class CheckCommand
             throw new UserErrorException(line);
         }
 
-        await output.WriteLineAsync(line);
+        output.WriteLine(line);
         return 0;
     }
 }

@@ -115,7 +115,7 @@ sealed class CliCommand
             throw new UserErrorException($"{danger}, and nothing was sent: add --yes before --");
         }
 
-        await Console.Error.WriteAsync($"{danger}. Send it? [y/N] ");
+        Console.Error.Write($"{danger}. Send it? [y/N] ");
         if ((await Task.Run(Console.ReadLine).WaitAsync(token))?.Trim().ToLowerInvariant() is not ("y" or "yes"))
         {
             throw new UserErrorException("nothing was sent");

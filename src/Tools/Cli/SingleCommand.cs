@@ -70,7 +70,7 @@ sealed class SingleCommand(byte[][] arguments)
         ReplyText.Print(reply, label: "");
         if (call is { Key: null } or { Name: "keys" })
         {
-            await Console.Error.WriteLineAsync($"Only {server.Pod} got this command. --masters reaches every shard.");
+            Console.Error.WriteLine($"Only {server.Pod} got this command. --masters reaches every shard.");
         }
 
         return reply.IsError ? 1 : 0;

@@ -34,11 +34,11 @@ static class DoctorCommand
 
             // Print the findings even if the examination was incomplete: a broken cluster is when they matter most.
             var (output, errors) = (result.InvocationConfiguration.Output, result.InvocationConfiguration.Error);
-            await output.WriteAsync(
+            output.Write(
                 isJson ? FindingsJson.Of(readings, findings) : TextLayout.Fit(FindingsText.Write(readings, findings)));
             if (readings.WhyIncomplete is { } reason)
             {
-                await errors.WriteLineAsync(TextLayout.Wrap($"slotwise: {reason}", TextLayout.ErrorWidth));
+                errors.WriteLine(TextLayout.Wrap($"slotwise: {reason}", TextLayout.ErrorWidth));
             }
 
             if (file is not null)
@@ -46,7 +46,7 @@ static class DoctorCommand
                 var text = FindingsText.Write(readings, [.. findings.Select(finding => finding.WithoutKeys())]);
                 var files = await new Bundle(live.Api, readings).CollectAsync(text, cancellationToken);
                 await file.WriteAsync(readings.Examination.View.Observation, files, cancellationToken);
-                await (isJson ? errors : output).WriteLineAsync(
+                (isJson ? errors : output).WriteLine(
                     $"\nWrote {file.Path} with {files.Count} files. Look through it before you share it.");
             }
 

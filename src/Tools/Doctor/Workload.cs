@@ -67,7 +67,7 @@ sealed record Workload(ClusterTraffic Traffic)
         var largest = (metrics?.Notable ?? []).OrderByDescending(slot => slot.LargestKey).Take(10);
         return new(gaps)
         {
-            Budget = metrics?.Unexplained.Any() == true ? SearchTime : SampleTime,
+            Budget = metrics is { Unexplained.Count: > 0 } ? SearchTime : SampleTime,
             LargeKeySlots = SlotSet.Of([.. largest.Select(slot => slot.Stats.Slot)]),
         };
     }

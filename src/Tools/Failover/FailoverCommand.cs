@@ -23,7 +23,7 @@ static class FailoverCommand
             var (output, errors) = (result.InvocationConfiguration.Output, result.InvocationConfiguration.Error);
             if (goal.Candidate == goal.Master)
             {
-                await output.WriteLineAsync($"{goal.Master} is already the master of shard {goal.Master.Shard}.");
+                output.WriteLine($"{goal.Master} is already the master of shard {goal.Master.Shard}.");
                 return;
             }
 
@@ -34,7 +34,7 @@ static class FailoverCommand
 
             using var api = live.Api.OpenForWriting();
             var run = new FailoverRun(api, goal, ObserveAsync, Report, TimeProvider.System);
-            await output.WriteLineAsync(TextLayout.Fit(await run.RunAsync(token)));
+            output.WriteLine(TextLayout.Fit(await run.RunAsync(token)));
 
             void Report(string line) => errors.WriteLine(TextLayout.Wrap(line, TextLayout.ErrorWidth));
 

@@ -54,7 +54,7 @@ static class CompareCommand
             var image = follower.Spec!.Template.Spec!.Containers[0].Image!;
             var answer = await SourcePod.RunAsync(api, cluster, image, arguments, token);
             var found = answer.Comparison ?? throw new UserErrorException(answer.Failure!.Message);
-            await result.InvocationConfiguration.Output.WriteLineAsync(result.GetValue(output) == "json"
+            result.InvocationConfiguration.Output.WriteLine(result.GetValue(output) == "json"
                 ? JsonSerializer.Serialize(found, AnswerJson.Default.ComparisonResult)
                 : TextLayout.Fit(Describe(found, isSample: result.GetValue(sample) is not null)));
             return found is { Differences: [], Unproven: [] } ? 0 : Differs;

@@ -45,7 +45,7 @@ static class FollowerCommand
             }
 
             var answer = await AnswerAsync() with { KnowsChoice = true };
-            await output.WriteLineAsync(JsonSerializer.Serialize(answer, AnswerJson.Default.PodAnswer));
+            output.WriteLine(JsonSerializer.Serialize(answer, AnswerJson.Default.PodAnswer));
 
             SourceAddress Source() => ReadSource(task.Follow) with { Choice = choice };
 

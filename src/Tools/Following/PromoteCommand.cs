@@ -43,7 +43,7 @@ static class PromoteCommand
             var others = mode == Promotion.Force ? new() : await Neighbours.ReadAsync(live.Api, cluster, token);
             foreach (var warning in NeighbourCheck.Warn(cluster, others))
             {
-                await result.InvocationConfiguration.Error.WriteLineAsync(
+                result.InvocationConfiguration.Error.WriteLine(
                     TextLayout.Wrap($"Preflight: {warning}", TextLayout.ErrorWidth));
             }
 
@@ -58,7 +58,7 @@ static class PromoteCommand
                 throw new UserErrorException($"{live.Name.Name} was {outcome.Message}");
             }
 
-            await result.InvocationConfiguration.Output.WriteLineAsync(
+            result.InvocationConfiguration.Output.WriteLine(
                 TextLayout.Fit($"{live.Name.Name} was {outcome.Message}."));
         });
         return command;

@@ -23,7 +23,7 @@ static class SourcePod
             Spec = template.Spec! with { RestartPolicy = "Never", ActiveDeadlineSeconds = TimeSpan.SecondsPerDay },
         };
         await pod.CreateAsync(manifest);
-        await Console.Error.WriteLineAsync($"Pod {pod.Name} is reading {task.Follow.SourceName}.");
+        Console.Error.WriteLine($"Pod {pod.Name} is reading {task.Follow.SourceName}.");
         for (V1ContainerState? state = null; state?.Terminated is null;)
         {
             await Task.Delay(pod.Backoff, token);

@@ -67,7 +67,7 @@ sealed class KeysCommand
         var running = survey.RunAsync(sessions.Of(await reader.ReadServersAsync(token)), token);
         while (await Task.WhenAny(running, Task.Delay(ProgressInterval, CancellationToken.None)) != running)
         {
-            await result.InvocationConfiguration.Error.WriteLineAsync($"measured {survey.Queried:N0} keys so far");
+            result.InvocationConfiguration.Error.WriteLine($"measured {survey.Queried:N0} keys so far");
         }
 
         await running;

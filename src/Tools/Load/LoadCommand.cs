@@ -79,7 +79,7 @@ static class LoadCommand
         if (json)
         {
             report = await run.RunAsync(_ => { }, cancellationToken);
-            await output.WriteLineAsync(LoadJson.Write(report));
+            output.WriteLine(LoadJson.Write(report));
             return report;
         }
 
@@ -99,10 +99,10 @@ static class LoadCommand
                 report = await run.RunAsync(progress => screen.UpdateTarget(LoadView.Build(progress)), cancellationToken));
         }
 
-        await output.WriteAsync(TextLayout.Fit(LoadText.Full(report!)));
+        output.Write(TextLayout.Fit(LoadText.Full(report!)));
         if (report!.IsClean)
         {
-            await output.WriteLineAsync(LoadText.Verdict(report));
+            output.WriteLine(LoadText.Verdict(report));
         }
 
         return report;

@@ -74,7 +74,7 @@ sealed class LoadRun(
 
         if (snapshot.Forward is not null && map.Count == 0)
         {
-            await Console.Error.WriteLineAsync("The pods are reached through the API server, which adds to all times.");
+            Console.Error.WriteLine("The pods are reached through the API server, which adds to all times.");
         }
 
         var settings = ApplicationClientOptions.Default with

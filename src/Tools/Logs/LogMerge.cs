@@ -33,7 +33,7 @@ sealed class LogMerge(LiveApi api, NamespacedName cluster, DateTimeOffset? since
             readers.Where((_, index) => hasLines[index]).Select(reader => (reader, reader.Current.At)));
         while (next.TryDequeue(out var reader, out _))
         {
-            await output.WriteLineAsync(reader.Current.Format(_width));
+            output.WriteLine(reader.Current.Format(_width));
             if (await reader.MoveNextAsync())
             {
                 next.Enqueue(reader, reader.Current.At);
@@ -62,7 +62,7 @@ sealed class LogMerge(LiveApi api, NamespacedName cluster, DateTimeOffset? since
 
             foreach (var line in held.Where(line => line.At <= due).OrderBy(line => line.At))
             {
-                await output.WriteLineAsync(line.Format(_width));
+                output.WriteLine(line.Format(_width));
             }
 
             held.RemoveAll(line => line.At <= due);

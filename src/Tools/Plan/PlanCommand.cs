@@ -55,7 +55,7 @@ static class PlanCommand
             await using var live = where.Open(result, read?.Name ?? result.GetValue(name)!, read?.Namespace);
             var forecast = await ForecastAsync(live, read, changes, cancellationToken);
             var cluster = live.Name;
-            await result.InvocationConfiguration.Output.WriteAsync(result.GetValue(output) == "json"
+            result.InvocationConfiguration.Output.Write(result.GetValue(output) == "json"
                 ? PlanJson.Of(cluster, forecast)
                 : TextLayout.Fit(PlanText.Of(cluster, forecast)));
             return forecast.Refusals.Count > 0 ? Refused : forecast.HasWork ? SomethingToDo : NothingToDo;

@@ -44,7 +44,7 @@ static class RestartCommand
 
             using var api = live.Api.OpenForWriting();
             var run = new RestartRun(api, goal, ObserveAsync, Report, TimeProvider.System);
-            await result.InvocationConfiguration.Output.WriteLineAsync(TextLayout.Fit(await run.RunAsync(token)));
+            result.InvocationConfiguration.Output.WriteLine(TextLayout.Fit(await run.RunAsync(token)));
 
             void Report(string line) =>
                 result.InvocationConfiguration.Error.WriteLine(TextLayout.Wrap(line, TextLayout.ErrorWidth));

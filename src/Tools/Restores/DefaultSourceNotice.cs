@@ -16,7 +16,7 @@ public static class DefaultSourceNotice
         var notice = $"No source is named, so {spec.Cluster} gets {keys} of its newest backup that it lacks now, "
             + "including keys that were deleted since. Existing keys stay. --dry-run only counts them.";
         var countdown = isTerminal ? $" Starting in {TimeToCancel.TotalSeconds} s; press Ctrl+C to cancel." : "";
-        await errors.WriteLineAsync(TextLayout.Wrap(notice + countdown, TextLayout.ErrorWidth));
+        errors.WriteLine(TextLayout.Wrap(notice + countdown, TextLayout.ErrorWidth));
         await Task.Delay(isTerminal ? TimeToCancel : TimeSpan.Zero, time, token);
     }
 }

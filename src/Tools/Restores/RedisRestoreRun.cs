@@ -39,7 +39,7 @@ sealed class RedisRestoreRun(IKubernetesApi api, TextWriter progress, TimeProvid
         if (!isDryRun)
         {
             var when = restore.Spec.Mode == RestoreMode.Exact ? "Once approved, it" : "Once begun, it";
-            await progress.WriteLineAsync(
+            progress.WriteLine(
                 $"Created RedisRestore {restore.Metadata.Name}. {when} continues if this command exits.");
         }
 
@@ -49,7 +49,7 @@ sealed class RedisRestoreRun(IKubernetesApi api, TextWriter progress, TimeProvid
         }
         catch (OperationCanceledException) when (!isDryRun)
         {
-            await progress.WriteLineAsync($"Interrupted: {await WithdrawAsync(restore)}");
+            progress.WriteLine($"Interrupted: {await WithdrawAsync(restore)}");
             throw;
         }
         finally
@@ -126,7 +126,7 @@ sealed class RedisRestoreRun(IKubernetesApi api, TextWriter progress, TimeProvid
             else if (status.Approval is null && message != shown)
             {
                 shown = message;
-                await progress.WriteLineAsync(message);
+                progress.WriteLine(message);
             }
         }
     }
@@ -167,7 +167,7 @@ sealed class RedisRestoreRun(IKubernetesApi api, TextWriter progress, TimeProvid
     async Task ApproveAsync(RedisRestore restore, RedisRestoreStatus status, CancellationToken token)
     {
         var counts = status.Conditions[0].Message!.Split(". To go on")[0];
-        await progress.WriteLineAsync(TextLayout.Wrap(counts, TextLayout.ErrorWidth));
+        progress.WriteLine(TextLayout.Wrap(counts, TextLayout.ErrorWidth));
         var deletesMost = status.Deleted > status.Added + status.Changed + status.Kept;
         if (restore.Spec.Mode == RestoreMode.Exact && (!IsApproved || deletesMost))
         {
@@ -196,7 +196,7 @@ sealed class RedisRestoreRun(IKubernetesApi api, TextWriter progress, TimeProvid
                 + RestoreCommands.Approve(NamespacedName.Of(restore), approval));
         }
 
-        await progress.WriteAsync($"Clients of {restore.Spec.Cluster} are refused meanwhile. Type yes to go on: ");
+        progress.Write($"Clients of {restore.Spec.Cluster} are refused meanwhile. Type yes to go on: ");
 
         // Console.In ignores cancellation, so read on another thread to let Ctrl-C interrupt the prompt.
         var answer = await Task.Run(Input.ReadLine, token).WaitAsync(token);

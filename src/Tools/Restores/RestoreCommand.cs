@@ -119,7 +119,7 @@ sealed class RestoreCommand
         var status = await run.RunAsync(restore, token);
 
         // Do not word-wrap the status message, as it may end with a command for the user to copy.
-        await result.InvocationConfiguration.Output.WriteLineAsync(result.GetValue(_output) == "json"
+        result.InvocationConfiguration.Output.WriteLine(result.GetValue(_output) == "json"
             ? JsonSerializer.Serialize(status, RedisClusterJson.Default.RedisRestoreStatus)
             : status.Conditions[0].Message);
     }

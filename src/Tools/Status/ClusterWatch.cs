@@ -40,7 +40,7 @@ sealed class ClusterWatch(
             cancellationToken);
         if (last is not null)
         {
-            await output.WriteAsync("\n" + ClusterText.Full(last));
+            output.Write("\n" + ClusterText.Full(last));
         }
 
         await FinishAsync(isReady, last, output);

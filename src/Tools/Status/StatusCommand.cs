@@ -34,7 +34,7 @@ static class StatusCommand
 
             if (!cluster.IsNamed(result))
             {
-                await output.WriteAsync(isOnce
+                output.Write(isOnce
                     ? await cluster.ListAsync(result, result.GetValue(all), isJson, cancellationToken)
                     : throw new UserErrorException("--watch and --until-ready follow one cluster: give its NAME"));
                 return 0;
@@ -49,7 +49,7 @@ static class StatusCommand
             if (isOnce)
             {
                 var snapshot = await reader.ReadAsync(cancellationToken);
-                await output.WriteAsync(
+                output.Write(
                     isJson ? StatusJson.Of(snapshot) : ClusterText.Full(snapshot, TextLayout.TerminalWidth));
                 return 0;
             }

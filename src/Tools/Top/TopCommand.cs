@@ -50,7 +50,7 @@ sealed class TopCommand(ClusterReader reader, ServerSessions sessions)
                 return 0;
             }
 
-            await result.InvocationConfiguration.Output.WriteAsync(result.GetValue(format) == "json"
+            result.InvocationConfiguration.Output.Write(result.GetValue(format) == "json"
                 ? JsonSerializer.Serialize(report, TopJson.Default.TopReport) + "\n"
                 : TopText.Write(report, TextLayout.TerminalWidth ?? TextLayout.DefaultWidth, height: null));
             return report.Shards is [] ? 1 : 0;

@@ -21,7 +21,7 @@ public sealed class ResourceKindTests
     [Fact]
     public void A_second_kind_gets_a_definition_of_its_own()
     {
-        var json = JsonSerializerOptions.Web.GetTypeInfo(typeof(Note));
+        var json = JsonSerializerOptions.Web.GetTypeInfo<Note>();
         var kind = new ResourceKind(new("example.test", "v1", "Note", "notes", Namespaced: true), json, "nt");
 
         var text = Definition.Render(kind);

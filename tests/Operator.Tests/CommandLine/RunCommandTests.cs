@@ -37,7 +37,7 @@ public sealed class RunCommandTests
         var lines = (await process.TerminateAsync()).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
         Assert.NotEmpty(lines);
-        var messages = lines.Select(line => JsonDocument.Parse(line).RootElement.GetProperty("message").GetString()!).ToList();
+        var messages = lines.Select(line => JsonElement.Parse(line).GetProperty("message").GetString()!).ToList();
         Assert.Contains(messages, message => message.EndsWith($"manages all namespaces of {api.Address}/", StringComparison.Ordinal));
     }
 
@@ -103,7 +103,7 @@ public sealed class RunCommandTests
         var result = await process.EndAsync();
 
         Assert.Equal(1, result.ExitCode);
-        var last = JsonDocument.Parse(result.Output.TrimEnd().Split('\n')[^1]).RootElement;
+        var last = JsonElement.Parse(result.Output.TrimEnd().Split('\n')[^1]);
         Assert.Equal("critical", last.GetProperty("level").GetString());
         Assert.Equal(
             "Exiting: the API server does not allow it: User \"slotwise\" cannot list resource \"redisclusters\"",

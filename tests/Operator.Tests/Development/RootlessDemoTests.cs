@@ -79,7 +79,7 @@ public sealed class RootlessDemoTests
         await checkout.WriteAsync("bin/kind", Kind);
         await checkout.WriteAsync("bin/helm", "");
         await checkout.WriteAsync("bin/kubectl", """[ "$1" = config ] && cat "$KUBECONFIG" || echo '"minor": "34"'""");
-        await checkout.WriteAsync("bin/dotnet", "install -D /dev/null src/Operator/bin/Release/net10.0/slotwise.dll");
+        await checkout.WriteAsync("bin/dotnet", "install -D /dev/null src/Operator/bin/Release/net11.0/slotwise.dll");
         return checkout;
     }
 }

@@ -88,7 +88,7 @@ public sealed class TestScriptTests
     static async Task<ScratchCheckout> CreateAsync()
     {
         var checkout = await ScratchCheckout.CreateAsync();
-        await checkout.WriteAsync("tests/Some/bin/Release/net10.0/Slotwise.Some", Program);
+        await checkout.WriteAsync("tests/Some/bin/Release/net11.0/Slotwise.Some", Program);
         await checkout.WriteAsync(
             "build/test/plans.sh",
             """

@@ -33,7 +33,7 @@ public sealed class ImageTests
     {
         Assert.Contains("USER $APP_UID", Lines);
         Assert.Contains("ENTRYPOINT [\"/program/slotwise\"]", Lines);
-        Assert.Contains(Lines, line => line.EndsWith("-noble-chiseled-extra", StringComparison.Ordinal));
+        Assert.Contains(Lines, line => line.EndsWith("-resolute-chiseled-extra", StringComparison.Ordinal));
     }
 
     static IEnumerable<string> Needed(string folder) =>
