@@ -105,7 +105,7 @@ sealed class ServerVerifier : IAsyncDisposable
             stream?.Dispose();
             if (error is SocketException or IOException or AuthenticationException or FormatException)
             {
-                throw Failure($"cannot connect: {error.Message}");
+                throw Failure($"cannot connect: {error.GetBaseException().Message}");
             }
 
             throw;

@@ -62,7 +62,8 @@ sealed class Server(ServerAddress address, IBulkSession connection, IPlatform pl
                 (Failure.Interrupted, $"does not answer ({error.Message}): try again when the cluster is Ready"),
             (_, RedisAuthenticationException) => (Failure.SourceRefused, $"refuses the credentials: {CheckLogin}"),
             (_, { InnerException: AuthenticationException or CryptographicException }) => (Failure.SourceRefused,
-                $"fails at TLS ({error.InnerException.Message}): check the Secrets and serverName of spec.follow.tls"),
+                $"fails at TLS ({error.GetBaseException().Message}): "
+                + "check the Secrets and serverName of spec.follow.tls"),
             _ => (Failure.SourceUnreachable, $"does not answer ({error.Message}): check spec.follow.address, "
                 + "network policies, and whether it wants TLS or a client certificate"),
         };

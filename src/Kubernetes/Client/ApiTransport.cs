@@ -119,9 +119,11 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
             inner = inner.InnerException;
         }
 
+        // SslStream wraps the reason of a failed handshake in a general message.
+        var cause = exception.GetBaseException().Message;
         return inner is null
-            ? (exception.GetBaseException().Message, "check that the server is up and its address is right")
-            : ($"TLS: {inner.Message}", "check certificate-authority and tls-server-name");
+            ? (cause, "check that the server is up and its address is right")
+            : ($"TLS: {cause}", "check certificate-authority and tls-server-name");
     }
 
     /// <summary>

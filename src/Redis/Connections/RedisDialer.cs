@@ -32,7 +32,10 @@ static class RedisDialer
         {
             socket.Dispose();
             var code = (e as SocketException)?.SocketErrorCode;
-            throw new RedisConnectionException(endpoint, "cannot connect: " + e.Message, e)
+
+            // SslStream wraps the reason of a failed handshake in a general message.
+            var cause = e is AuthenticationException ? e.GetBaseException() : e;
+            throw new RedisConnectionException(endpoint, "cannot connect: " + cause.Message, e)
             {
                 IsRefused = code == SocketError.ConnectionRefused,
                 IsUnreachable = code is SocketError.HostUnreachable or SocketError.NetworkUnreachable,

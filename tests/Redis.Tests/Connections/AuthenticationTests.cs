@@ -104,7 +104,9 @@ public sealed class AuthenticationTests
         RedisTls[] wrong = [trusted with { ServerName = "other.example" }, new RedisTls(another.ExportCertificatePem()) { ServerName = "redis.example" }];
         foreach (var tls in wrong)
         {
-            await Assert.ThrowsAsync<RedisConnectionException>(() => RedisConnection.ConnectAsync(server.Endpoint with { Tls = tls }, Bob, Patient, Stop));
+            var error = await Assert.ThrowsAsync<RedisConnectionException>(
+                () => RedisConnection.ConnectAsync(server.Endpoint with { Tls = tls }, Bob, Patient, Stop));
+            Assert.Contains("certificate was rejected", error.Message, StringComparison.Ordinal);
         }
 
         Assert.Equal(["HELLO 3 AUTH bob secret", "PING"], server.Received);

@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 
 namespace Slotwise.Redis.Tests;
 
@@ -99,7 +100,8 @@ sealed class FakeServer : IAsyncDisposable
                 received = buffer.ToArray();
             }
         }
-        catch (Exception e) when (e is OperationCanceledException or IOException or ObjectDisposedException or SocketException)
+        catch (Exception e) when (e is OperationCanceledException or IOException or ObjectDisposedException
+            or SocketException or AuthenticationException)
         {
         }
         finally
