@@ -52,7 +52,10 @@ sealed class ZipStore : ReadOnlyStore
         };
     }
 
-    /// <summary>Reads an entry and verifies its CRC, which ZipArchive does not do. An AOF has no checksum.</summary>
+    /// <summary>
+    /// Reads an entry and verifies its size and CRC, as an AOF has no checksum. ZipArchive compares the CRC too, but
+    /// only once it has read the stated size.
+    /// </summary>
     IEnumerable<ReadOnlyMemory<byte>> ReadChunks(ZipArchiveEntry entry)
     {
         using var plain = Call(entry.Open);

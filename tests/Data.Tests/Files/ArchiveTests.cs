@@ -95,7 +95,8 @@ public sealed class ArchiveTests : FilesTest
             (good[..(second + 2000)], "cut short"),
             ([.. good[..second], .. new byte[512], .. good[(second + 512)..]], "more data after the end"),
             (File.ReadAllBytes(PathOf("cut.tar.gz"))[..^6], "cannot be unpacked"),
-            (flipped, "another size or checksum"),
+            (flipped, "CRC32 checksum"),
+            (WithLargerSize(Zip("a.aof", log)), "another size or checksum"),
             (flipped[..^30], "cannot be unpacked"),
             (Tar(Entry("notes.txt")), "has no file that ends in"),
             (Tar(Entry("appendonly.aof"), Entry("old/copy.aof")), "its folder also has bad/old/copy.aof"),
@@ -112,6 +113,13 @@ public sealed class ArchiveTests : FilesTest
         }
 
         UstarTarEntry Entry(string name) => new(TarEntryType.RegularFile, name) { DataStream = new MemoryStream(log) };
+    }
+
+    /// <summary>Raises the uncompressed size that the central directory states for the last entry.</summary>
+    static byte[] WithLargerSize(byte[] zip)
+    {
+        zip[zip.AsSpan().LastIndexOf("PK\x01\x02"u8) + 25]++;
+        return zip;
     }
 
     static byte[] Tar(params UstarTarEntry[] entries)
