@@ -159,7 +159,9 @@ public sealed class SafeguardTests
         await source.RunAsync("XADD", "stream", "1-1", "a", "b");
         await standby.Start().CatchUpAsync();
 
-        const string Damage = "INCR counter:1|LSET list:1 0 x|DEL key:1|EXPIRE key:2 99|SET \n 1|XDEL stream 1-1";
+        // A counter that is one too high would equal the source's while the follower lags by one increment.
+        const string Damage =
+            "INCRBY counter:1 1000000|LSET list:1 0 x|DEL key:1|EXPIRE key:2 99|SET \n 1|XDEL stream 1-1";
         foreach (var line in Damage.Split('|'))
         {
             await standby.Cluster.RunAsync([.. line.Split(' ')]);
