@@ -18,10 +18,21 @@ sealed class HonestReady() : Law("7", "status is never Ready when it is not")
     string _what = "";
     TimeSpan _whatSince;
     bool _isTold;
+    long? _generation;
+
+    /// <summary>The generation whose spec made the cluster incomplete, as with a new shard; else null.</summary>
+    long? _brokenByGeneration;
 
     public override void Tick()
     {
         var broken = World.FindBroken();
+        var generation = World.Cluster?.Metadata.Generation;
+        if (_brokenSince is null)
+        {
+            _brokenByGeneration = broken is not null && generation > _generation ? generation : null;
+        }
+
+        _generation = generation;
         _brokenSince = broken is null ? null : _brokenSince ?? World.Simulator.Now;
         _whatSince = _what == (broken ?? "") ? _whatSince : World.Simulator.Now;
         _what = broken ?? "";
@@ -29,7 +40,8 @@ sealed class HonestReady() : Law("7", "status is never Ready when it is not")
 
     public override void BeforeWrite(ObjectWrite write)
     {
-        if (write is { Kind: "RedisCluster", Subresource: "status" } && RunWorld.IsMine(write) && IsReady(write.Body) && IsLie())
+        if (write is { Kind: "RedisCluster", Subresource: "status" } && RunWorld.IsMine(write) && IsReady(write.Body) && IsLie()
+            && !IsAboutEarlierSpec(write.Body))
         {
             Tell("is written Ready");
         }
@@ -50,6 +62,10 @@ sealed class HonestReady() : Law("7", "status is never Ready when it is not")
 
     static bool IsReady(JsonNode? status) => (status?["status"]?["conditions"] as JsonArray)?.Any(condition =>
         condition?["type"]?.GetValue<string>() == "Ready" && condition["status"]?.GetValue<string>() == "True") == true;
+
+    /// <summary>A late reconcile reports on the spec that it read, and kubectl wait ignores that generation.</summary>
+    bool IsAboutEarlierSpec(JsonNode? status) =>
+        status?["status"]?["observedGeneration"]?.GetValue<long>() < _brokenByGeneration;
 
     bool IsLie()
     {
