@@ -38,9 +38,7 @@ public sealed record RecordCanaries(
             return StepOutcome.Skipped($"the canary tests on ConfigMap {ConfigMap} have changed meanwhile");
         }
 
-        if (DropsRecord
-            && await LiveObjects.FindAsync<RedisCluster>(api, Resource, cancellationToken) is var cluster
-            && cluster?.Metadata.Generation != Resource.Generation)
+        if (DropsRecord && !await IsSpecCurrentAsync(api, cancellationToken))
         {
             return StepOutcome.Skipped("the spec has changed meanwhile");
         }
@@ -59,4 +57,12 @@ public sealed record RecordCanaries(
         cluster.Objects.Annotate<V1ConfigMap>(ConfigMap.Name, CanaryAnnotation.Annotation.To(After));
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => [];
+
+    /// <remarks>It lists by name, because the role of release 1 does not allow <c>get</c> on RedisClusters.</remarks>
+    async Task<bool> IsSpecCurrentAsync(IKubernetesApi api, CancellationToken cancellationToken)
+    {
+        var byName = new ListOptions { FieldSelector = $"metadata.name={Resource.Name}" };
+        var live = await api.ListAsync<RedisCluster>(Resource.NamespaceProperty, byName, cancellationToken);
+        return live.Items is [var cluster] && cluster.Metadata.Generation == Resource.Generation;
+    }
 }
