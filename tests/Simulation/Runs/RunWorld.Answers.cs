@@ -3,6 +3,7 @@ using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Simulation.Redis.Cluster;
+using Slotwise.Simulation.Redis.Server;
 
 namespace Slotwise.Simulation.Runs;
 
@@ -10,6 +11,9 @@ namespace Slotwise.Simulation.Runs;
 public sealed partial class RunWorld
 {
     readonly List<string> _answers = [];
+
+    /// <summary>Replicas that were already promoted when the user abandoned their keys, with their epochs.</summary>
+    readonly HashSet<(ServerProcess Server, long Epoch)> _abandonedMasters = [];
 
     public void Answer(string annotation) => _answers.Add(annotation);
 
@@ -44,7 +48,26 @@ public sealed partial class RunWorld
             Ledger.Excuse(entry, 0);
         }
 
+        _abandonedMasters.UnionWith(AllServers
+            .Where(server => SameShard(server.Name, pod.Name) && server.View.IsMaster)
+            .Select(server => (server, server.View.ConfigEpoch)));
         return TryAnnotate<V1Pod>(pod.Name, "start-empty", $"{table.MyId}");
+    }
+
+    /// <summary>
+    /// A replica that was promoted before the user abandoned its keys has the higher epoch. When it is reachable again,
+    /// its keys replace those that were written since. docs/operations.md states this cost of the annotation.
+    /// </summary>
+    void ExcuseBesideAbandonedMaster(LedgerEntry entry, ServerProcess master)
+    {
+        foreach (var (server, epoch) in _abandonedMasters)
+        {
+            var stillClaimsSlot = AllServers.Contains(server) && server.View.Slots.Contains(entry.Slot);
+            if (stillClaimsSlot && epoch > master.View.ConfigEpoch)
+            {
+                Ledger.Excuse(entry, VersionedValue.Read(server.Data.Keys, entry) ?? 0);
+            }
+        }
     }
 
     bool TryAnnotate<T>(string name, string annotation, string? value)

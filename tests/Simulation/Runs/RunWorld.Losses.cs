@@ -72,6 +72,7 @@ public sealed partial class RunWorld
 
         ExcuseBehindACut(entry, server);
         ExcuseReplaced(entry, server);
+        ExcuseBesideAbandonedMaster(entry, server);
     }
 
     /// <summary>
