@@ -23,7 +23,7 @@ public static class BackOffFailedMoves
         var cancellations =
             from report in reports
             where report.Job is { Method: SlotMoveMethod.RedisTask, IsExport: false }
-            where report.Job.State == SlotMoveJobState.Failed
+            where report.Job is { State: SlotMoveJobState.Failed, WasCancelledByPause: false }
             select new CancelMoves(report.Reporter.MemberRef, [report.Job]);
         var jobs = reports.ConvertAll(report => report.Job);
         var running = jobs.Find(job => job.State == SlotMoveJobState.InProgress);

@@ -73,15 +73,18 @@ public static class SlotJobCommands
         {
             "completed" => SlotMoveJobState.Done,
             "failed" => SlotMoveJobState.Failed,
-
-            // Redis cancels its tasks at every CLIENT PAUSE. That is unintended, so it counts as a failure.
-            "canceled" when Text(task, "last_error").Contains("client pause", StringComparison.Ordinal) =>
-                SlotMoveJobState.Failed,
+            "canceled" when WasCancelledByPause(task) => SlotMoveJobState.Failed,
             "canceled" => SlotMoveJobState.Cancelled,
             _ => SlotMoveJobState.InProgress,
         },
         Text(task, "last_error") is { Length: > 0 } error ? error : Text(task, "state"),
-        Time(task, "end_time") ?? Time(task, "start_time") ?? Time(task, "create_time"));
+        Time(task, "end_time") ?? Time(task, "start_time") ?? Time(task, "create_time"))
+    {
+        WasCancelledByPause = WasCancelledByPause(task),
+    };
+
+    static bool WasCancelledByPause(RespValue task) => Text(task, "state") == "canceled"
+        && Text(task, "last_error").Contains("client pause", StringComparison.Ordinal);
 
     static string Text(RespValue map, string field) => map.TryGetEntry(field, out var value) ? value.AsText() ?? "" : "";
 

@@ -14,7 +14,14 @@ public sealed record SlotMoveJob(
     NodeId? Target,
     SlotMoveJobState State,
     string Message,
-    DateTimeOffset? UpdatedAt);
+    DateTimeOffset? UpdatedAt)
+{
+    /// <summary>
+    /// Whether Redis cancelled the job because of a CLIENT PAUSE, as in a backup. Nobody wanted that, so the job counts
+    /// as failed. But Redis does not retry it, and keeps listing it whether or not it is cancelled again.
+    /// </summary>
+    public bool WasCancelledByPause { get; init; }
+}
 
 public enum SlotMoveJobState
 {

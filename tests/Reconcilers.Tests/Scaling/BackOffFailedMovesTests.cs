@@ -26,6 +26,15 @@ public sealed class BackOffFailedMovesTests
             "cancel slot migrations of orders-1-0", Records, "waits: MoveFailed", "refuses: MoveFailed"
         },
         {
+            "a client pause cancelled a Redis job, which the target lists but does not retry",
+            ScalingOutBy(SlotMoveMethod.RedisTask).Server("orders-1-0", target =>
+            {
+                Imports(Half, "orders-0-0", SlotMoveJobState.Failed)(target);
+                target.Jobs = [target.Jobs[0] with { WasCancelledByPause = true }];
+            }),
+            Records, "waits: MoveFailed", "refuses: MoveFailed"
+        },
+        {
             "the failure is recorded",
             Valkey(SlotMoveJobState.Failed).Retrying("1 job-1 2026-01-01T12:00:05Z"),
             "waits: MoveFailed", "refuses: MoveFailed"

@@ -48,8 +48,9 @@ public sealed class SlotJobTests
     [InlineData("completed", "", SlotMoveJobState.Done)]
     [InlineData("canceled", "", SlotMoveJobState.Cancelled)]
     [InlineData("failed", "timeout", SlotMoveJobState.Failed)]
+    [InlineData("canceled", "Cancelled due to client pause requested", SlotMoveJobState.Failed, true)]
     [InlineData("streaming-buffer", "", SlotMoveJobState.InProgress)]
-    public void Reads_tasks_of_Redis(string state, string error, SlotMoveJobState expected)
+    public void Reads_tasks_of_Redis(string state, string error, SlotMoveJobState expected, bool wasPaused = false)
     {
         // RESP2: a flat array
         var reply = RespValue.Array(RespValue.Array(
@@ -62,6 +63,7 @@ public sealed class SlotJobTests
         Assert.Equal((expected, false, "0-5,7", "task"), (job.State, job.IsExport, job.Slots.ToString(), job.Id));
         Assert.Equal(DateTimeOffset.FromUnixTimeMilliseconds(1_760_000_001_000), job.UpdatedAt);
         Assert.Equal(error.Length > 0 ? error : state, job.Message);
+        Assert.Equal(wasPaused, job.WasCancelledByPause);
     }
 
     /// <summary>Redis 8.4, written from its documentation: the target is asked, by ranges, and answers a task.</summary>
