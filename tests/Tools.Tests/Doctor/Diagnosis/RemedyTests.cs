@@ -29,6 +29,30 @@ public sealed class RemedyTests
     }
 
     [Theory]
+    [InlineData("hgetall")]
+    [InlineData("hgetall", "hkeys")]
+    public void A_large_key_and_the_commands_that_it_slows_are_one_finding(params string[] commands)
+    {
+        var finding = Assert.Single(Examine(Healthy(), LargeKeyAndSlowCalls(Key, commands)));
+
+        Assert.Equal((Urgency.Warning, "commands", "{a}report"), (finding.Urgency, finding.Check, finding.Key));
+        Assert.All(commands, name => Assert.Contains($"{name.ToUpperInvariant()} of client 10.9.0.1", finding.Problem));
+        Assert.Contains("a large hash takes 60", finding.Problem);
+        Assert.Equal(KeyUseCheck.SplitKey, finding.Remedy);
+        Assert.EndsWith("HSCAN '{a}report' 0 COUNT 100", finding.Command);
+    }
+
+    [Theory]
+    [InlineData("hgetall", "other")]
+    [InlineData("keys", "{a}report")]
+    public void A_slow_command_with_another_cause_keeps_its_own_finding(string command, string argument)
+    {
+        var findings = Examine(Healthy(), LargeKeyAndSlowCalls(Encoding.UTF8.GetBytes(argument), command));
+
+        Assert.Equal(["commands", "keys"], findings.Select(finding => finding.Check));
+    }
+
+    [Theory]
     [InlineData(Large, "split or trim the key")]
     [InlineData(1000, "several hash tags")]
     public void A_large_slot_explains_its_shard(long largestKey, string remedy) =>
@@ -91,6 +115,21 @@ public sealed class RemedyTests
         return Healthy()
             .Server("orders-2-0", master => master.Info["used_memory_dataset"] = $"{Large}")
             .Observed(seen => seen with { Usage = new() { Metrics = metrics } });
+    }
+
+    static Workload LargeKeyAndSlowCalls(byte[] argument, params string[] commands)
+    {
+        var info = RedisInfo.Parse("role:master");
+        var server = new ServerTraffic("orders-0-0", 0, info, info);
+        var entries =
+            from command in commands
+            let call = new CommandCall(command, argument, ["readonly"])
+            from repeat in Enumerable.Range(0, 3)
+            select new SlowLogEntry(server.At, TimeSpan.FromSeconds(0.1), call, "10.9.0.1:4000", "");
+        return new(ClusterTraffic.None with { Servers = [server with { SlowLog = [.. entries] }] })
+        {
+            LargestKeys = [new(Key, Large, Expires: false, "hash")],
+        };
     }
 
     static IReadOnlyList<Finding> Examine(Given given, Workload workload) =>

@@ -28,12 +28,38 @@ static class KeyUseCheck
 
     public static bool HasHotKey(Examination exam) => FindHot(exam).Any();
 
-    /// <summary>Returns the slots of the large keys that this check reports.</summary>
+    /// <summary>Returns the slots of the large keys that the doctor reports.</summary>
     public static IEnumerable<int> SlotsOfLargeKeys(Examination exam) =>
         LargeKeys(exam).Select(key => SlotHash.Of(key.Name));
 
-    static IEnumerable<LargeKey> LargeKeys(Examination exam) =>
+    public static IEnumerable<LargeKey> LargeKeys(Examination exam) =>
         exam.Workload.LargestKeys.Where(key => key.Bytes >= LargeBytes).Take(MaxKeys);
+
+    /// <summary>
+    /// Builds the finding for a large key, which is a warning only if the key is in the slow log or makes the shards
+    /// uneven. A key that is accessed element by element blocks the server only when it is migrated or deleted.
+    /// </summary>
+    public static Finding DescribeLarge(Examination exam, LargeKey key)
+    {
+        var name = KeyName.Of(key.Name);
+        var isSlow = exam.Workload.Traffic.Servers.Any(server => server.SlowLog.Any(entry => entry.Key == name));
+        return new(
+            isSlow || SkewCheck.IsFilledByOneKey(exam, SlotHash.Of(key.Name)) ? Urgency.Warning : Urgency.Note,
+            Name,
+            $"{DescribeSize(exam, key)}: all clients of its shard wait while it is read whole, deleted or moved",
+            SplitKey)
+        {
+            Key = name,
+            Command = exam.CliCommandLine("", SlowCommandCheck.PartialReadCommand(key.Type), name),
+        };
+    }
+
+    public static string DescribeSize(Examination exam, LargeKey key)
+    {
+        var slot = SlotHash.Of(key.Name);
+        return $"a large {key.Type ?? "key"} takes {ByteText.Of(key.Bytes)} in slot {slot}"
+            + (SkewCheck.IsFilledByOneKey(exam, slot) ? ", more than a shard's share" : "");
+    }
 
     /// <summary>Rates a hot key: a warning from half a core of CPU, else a note, as queues are hot by design.</summary>
     static Urgency UrgencyOf(ServerTraffic server) => server.CpuCores >= 0.5 ? Urgency.Warning : Urgency.Note;
@@ -78,27 +104,8 @@ static class KeyUseCheck
         }
     }
 
-    /// <summary>
-    /// Finds large keys, and warns only for those that are in the slow log or make the shards uneven. A key that is
-    /// accessed element by element blocks the server only when it is migrated or deleted.
-    /// </summary>
     static IEnumerable<Finding> FindLarge(Examination exam) =>
-        from key in LargeKeys(exam)
-        let slot = SlotHash.Of(key.Name)
-        let isSkewing = SkewCheck.IsFilledByOneKey(exam, slot)
-        let name = KeyName.Of(key.Name)
-        let isSlow = exam.Workload.Traffic.Servers.Any(server => server.SlowLog.Any(entry => entry.Key == name))
-        select new Finding(
-            isSlow || isSkewing ? Urgency.Warning : Urgency.Note,
-            Name,
-            $"a large {key.Type ?? "key"} takes {ByteText.Of(key.Bytes)} in slot {slot}"
-            + (isSkewing ? ", more than a shard's share" : "")
-            + ": all clients of its shard wait while it is read whole, deleted or moved",
-            SplitKey)
-        {
-            Key = name,
-            Command = exam.CliCommandLine("", SlowCommandCheck.PartialReadCommand(key.Type), name),
-        };
+        LargeKeys(exam).Where(key => !SlowCommandCheck.Reports(exam, key)).Select(key => DescribeLarge(exam, key));
 
     static IEnumerable<Finding> FindGrowth(Examination exam)
     {

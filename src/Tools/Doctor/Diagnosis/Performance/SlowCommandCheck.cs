@@ -1,3 +1,4 @@
+using Slotwise.Data.Keys;
 using Slotwise.Tools.Traffic;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
@@ -23,19 +24,20 @@ static class SlowCommandCheck
 
     public static IEnumerable<Finding> Find(Examination exam)
     {
-        var traffic = exam.Workload.Traffic;
-        var groups = (
-            from server in traffic.Servers
-            from same in server.SlowLog.Where(entry => !entry.IsOwn && server.At - entry.At < Recent)
-                .GroupBy(entry => (entry.Call.Name, Owner: traffic.OwnerOf(entry.Address)))
-            where IsSlowItself(server, [.. same])
-            from entry in same
-            group (Server: server, Entry: entry) by same.Key into calls
-            orderby calls.Sum(call => call.Entry.Took.Ticks) descending
-            select calls).Take(MaxFindings).ToList();
-        return groups.Select(calls => Describe(exam, [.. calls]))
-            .Concat(FindCostlyInTotal(exam, groups.Select(calls => calls.Key.Name)));
+        var commands = FindInSlowLogs(exam);
+        return
+        [
+            .. commands.Where(command => command.LargeKey is not null)
+                .GroupBy(command => command.LargeKey!, command => command.Finding)
+                .Select(same => MergeWithLargeKey(exam, same.Key, same)),
+            .. commands.Where(command => command.LargeKey is null).Select(command => command.Finding),
+            .. FindCostlyInTotal(exam, commands.Select(command => command.Name)),
+        ];
     }
+
+    /// <summary>Whether this check reports the large key, as the cause of a slow command.</summary>
+    public static bool Reports(Examination exam, LargeKey key) =>
+        FindInSlowLogs(exam).Exists(command => command.LargeKey == key);
 
     /// <summary>The command that reads the first part of a key of this type.</summary>
     public static string PartialReadCommand(string? type) => type switch
@@ -48,6 +50,29 @@ static class SlowCommandCheck
         "string" => "GETRANGE KEY 0 999",
         _ => "MEMORY USAGE KEY",
     };
+
+    static List<SlowCommand> FindInSlowLogs(Examination exam)
+    {
+        var traffic = exam.Workload.Traffic;
+        var groups =
+            from server in traffic.Servers
+            from same in server.SlowLog.Where(entry => !entry.IsOwn && server.At - entry.At < Recent)
+                .GroupBy(entry => (entry.Call.Name, Owner: traffic.OwnerOf(entry.Address)))
+            where IsSlowItself(server, [.. same])
+            from entry in same
+            group (Server: server, Entry: entry) by same.Key into calls
+            orderby calls.Sum(call => call.Entry.Took.Ticks) descending
+            select calls;
+        return [.. groups.Take(MaxFindings).Select(calls => Describe(exam, [.. calls]))];
+    }
+
+    /// <summary>Builds one finding for a large key and all the commands that it makes slow.</summary>
+    static Finding MergeWithLargeKey(Examination exam, LargeKey key, IEnumerable<Finding> commands)
+    {
+        var large = KeyUseCheck.DescribeLarge(exam, key);
+        var problems = commands.Select(command => command.Problem).Append(KeyUseCheck.DescribeSize(exam, key));
+        return large with { Check = Name, Problem = string.Join("; ", problems) };
+    }
 
     /// <summary>
     /// Whether the command itself is slow. Any command can enter the slow log on a CPU-starved server.
@@ -65,7 +90,7 @@ static class SlowCommandCheck
             || (!call.Flags.Contains("fast") && same.Exists(entry => entry.Took >= VerySlow));
     }
 
-    static Finding Describe(Examination exam, List<(ServerTraffic Server, SlowLogEntry Entry)> calls)
+    static SlowCommand Describe(Examination exam, List<(ServerTraffic Server, SlowLogEntry Entry)> calls)
     {
         var (server, worst) = calls.GroupBy(call => call.Entry.Key)
             .MaxBy(same => same.Sum(call => call.Entry.Took.Ticks))!
@@ -73,7 +98,7 @@ static class SlowCommandCheck
         var client = exam.Workload.Traffic.Describe(worst.Address, worst.ClientName);
         var ago = calls.Min(call => call.Server.At - call.Entry.At);
         var (remedy, command) = Advise(exam, worst.Call.Name, worst.Key, server.Pod);
-        return new(
+        var finding = new Finding(
             ago < Present ? Urgency.Warning : Urgency.Note,
             Name,
             $"{CommandCall.TitleOf(worst.Call.Name)} of client {client} "
@@ -85,6 +110,11 @@ static class SlowCommandCheck
             Key = worst.Key,
             Command = command,
         };
+
+        // The argument of KEYS is a pattern, and the size of a key that matches it is irrelevant.
+        var largeKey = KeyUseCheck.LargeKeys(exam)
+            .FirstOrDefault(key => worst.Call.Name != "keys" && KeyName.Of(key.Name) == worst.Key);
+        return new(worst.Call.Name, finding, largeKey);
     }
 
     /// <summary>
@@ -141,4 +171,8 @@ static class SlowCommandCheck
                 exam.CliCommandLine($"--pod {pod}", "SLOWLOG GET 10")),
         };
     }
+
+    /// <summary>One client's slow calls of one command.</summary>
+    /// <param name="LargeKey">The key on which the calls spent the most time, if that key is large.</param>
+    sealed record SlowCommand(string Name, Finding Finding, LargeKey? LargeKey);
 }
