@@ -80,7 +80,8 @@ static class SlotwiseCommand
         }
         catch (Exception error) when (ErrorText.TryDescribe(error) is { } line)
         {
-            await Console.Error.WriteLineAsync(TextLayout.Wrap($"slotwise: {line}", TextLayout.ErrorWidth));
+            await Console.Error.WriteLineAsync(
+                TextLayout.Wrap($"slotwise: {CommandHints.AddContext(line)}", TextLayout.ErrorWidth));
             return 1;
         }
     }

@@ -81,9 +81,9 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
 
         if (uses.MayBeLastGood(ns))
         {
-            await Console.Error.WriteLineAsync(
+            await Console.Error.WriteLineAsync(CommandHints.AddContext(
                 $"Warning: the status and alerts of {id.Owner.Name} may still count it as the last good backup. Make "
-                + $"another: slotwise backup create {id.Owner.Name} -n {ns}");
+                + $"another: slotwise backup create {id.Owner.Name} -n {ns}"));
         }
 
         string[] expired = [.. uses.Referrers.Select(one => one.Metadata.Name!)];

@@ -71,8 +71,8 @@ class HelperPod(KubernetesApi api, NamespacedName cluster, string role) : IAsync
         {
             if (error is not KubernetesApiException { IsNotFound: true })
             {
-                await Console.Error.WriteLineAsync(
-                    $"Warning: a pod may be left over: kubectl delete pod {Name} -n {cluster.Namespace}");
+                await Console.Error.WriteLineAsync(CommandHints.AddContext(
+                    $"Warning: a pod may be left over: kubectl delete pod {Name} -n {cluster.Namespace}"));
             }
         }
     }

@@ -93,8 +93,8 @@ sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, I
         }
         catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
         {
-            await Console.Error.WriteLineAsync(
-                $"A pod may be left, with a copy of the keys: run kubectl delete pod {_key.Name} -n {_key.Namespace}");
+            await Console.Error.WriteLineAsync(CommandHints.AddContext(
+                $"A pod may be left, with a copy of the keys: run kubectl delete pod {_key.Name} -n {_key.Namespace}"));
         }
     }
 

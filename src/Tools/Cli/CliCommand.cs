@@ -47,8 +47,9 @@ sealed class CliCommand
         var snapshot = await (arguments is [] ? reader.ReadAsync(token) : reader.ReadServersAsync(token));
         if (pods.Except(snapshot.Pods.Select(pod => pod.Name)).FirstOrDefault() is { } unknown)
         {
-            var name = reader.Live.Name.Name;
-            throw new UserErrorException($"--pod {unknown}: {name} has no such pod: slotwise status {name} lists them");
+            var (ns, name) = reader.Live.Name;
+            throw new UserErrorException(
+                $"--pod {unknown}: {name} has no such pod: slotwise status {name} -n {ns} lists them");
         }
 
         if (arguments is [])

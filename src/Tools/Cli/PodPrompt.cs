@@ -41,7 +41,8 @@ static class PodPrompt
             .OrderBy(pod => (pod.Server is null, !pod.IsReady));
         var server = pods.ThenBy(pod => !IsMaster(pod)).FirstOrDefault(pod => pod.Name == (named ?? pod.Name))
             ?? throw new UserErrorException(
-                $"{named ?? cluster.Name} has no running server: slotwise status {cluster.Name} says why");
+                $"{named ?? cluster.Name} has no running server: "
+                + $"slotwise status {cluster.Name} -n {cluster.Namespace} says why");
         var clientPod = pods.ThenBy(IsMaster).ThenByDescending(MemoryBudget)
             .FirstOrDefault(pod => MemoryBudget(pod) >= MinMemory)
             ?? throw new UserErrorException(

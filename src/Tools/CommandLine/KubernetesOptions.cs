@@ -27,6 +27,11 @@ sealed class KubernetesOptions
     public IEnumerable<string> Given(ParseResult result) =>
         new[] { _kubeconfig, _context }.SelectMany(option => result.GetValue(option) is { } value ? new[] { option.Name, value } : []);
 
-    public KubernetesConfiguration Load(ParseResult result) =>
-        KubernetesConfiguration.Load(result.GetValue(_kubeconfig), result.GetValue(_context), TimeProvider.System);
+    /// <summary>Loads the kubeconfig, and records the options that selected it for suggested commands.</summary>
+    public KubernetesConfiguration Load(ParseResult result)
+    {
+        CommandHints.GivenOptions = [.. Given(result)];
+        return KubernetesConfiguration.Load(
+            result.GetValue(_kubeconfig), result.GetValue(_context), TimeProvider.System);
+    }
 }

@@ -26,10 +26,8 @@ static class DoctorCommand
         {
             var file = result.GetValue(bundle) is { } path ? new BundleFile(path) : null;
             await using var live = where.Open(result, result.GetRequiredValue(name));
-            var context = string.Concat(where.GivenForKubectl(result).Select(word => $" {Quote(word)}"));
-            var readings =
-                await DoctorReadings.CollectAsync(live, context, result.GetValue(monitor), cancellationToken);
-            var findings = Checks.Run(readings.Examination);
+            var readings = await DoctorReadings.CollectAsync(live, result.GetValue(monitor), cancellationToken);
+            var findings = Checks.Run(readings.Examination).Select(AddContext).ToList();
             var isJson = result.GetValue(format) == "json";
 
             // Print the findings even if the examination was incomplete: a broken cluster is when they matter most.
@@ -56,7 +54,10 @@ static class DoctorCommand
         return command;
     }
 
-    static string Quote(string word) => word.All(one => char.IsAsciiLetterOrDigit(one) || "-_./:=@".Contains(one))
-        ? word
-        : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    static Finding AddContext(Finding finding) => finding with
+    {
+        Problem = CommandHints.AddContext(finding.Problem),
+        Remedy = CommandHints.AddContext(finding.Remedy),
+        Command = finding.Command is { } command ? CommandHints.AddContext(command) : null,
+    };
 }

@@ -15,7 +15,7 @@ sealed record DoctorReadings(
     static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
 
     public static async Task<DoctorReadings> CollectAsync(
-        LiveCluster live, string context, int? monitor, CancellationToken cancellationToken)
+        LiveCluster live, int? monitor, CancellationToken cancellationToken)
     {
         var cluster = await live.ReadResourceAsync(cancellationToken);
         var view = await live.ObserveUncheckedAsync(cluster, cancellationToken);
@@ -45,7 +45,6 @@ sealed record DoctorReadings(
 
         var examination = new Examination(await WithAllNodesAsync(live, view, cancellationToken))
         {
-            Context = context,
             HasOperator = hasOperator,
             Operators = await operators,
             Neighbours = await neighbours,
@@ -54,7 +53,8 @@ sealed record DoctorReadings(
             Budgets = (await budgets).Items,
             Policies = (await policies).Items,
         };
-        return new DoctorReadings(examination, answers, whyIncomplete);
+        return new DoctorReadings(
+            examination, answers, whyIncomplete is null ? null : CommandHints.AddContext(whyIncomplete));
 
         Task<KubernetesList<T>> ListAsync<T>()
             where T : class, IKubernetesObject<T> => live.Api.RequestAsync(

@@ -36,7 +36,8 @@ static class FailoverCommand
             var run = new FailoverRun(api, goal, ObserveAsync, Report, TimeProvider.System);
             output.WriteLine(TextLayout.Fit(await run.RunAsync(token)));
 
-            void Report(string line) => errors.WriteLine(TextLayout.Wrap(line, TextLayout.ErrorWidth));
+            void Report(string line) =>
+                errors.WriteLine(TextLayout.Wrap(CommandHints.AddContext(line), TextLayout.ErrorWidth));
 
             async Task<ClusterView> ObserveAsync(CancellationToken limit) =>
                 await live.ObserveUncheckedAsync(await live.ReadResourceAsync(limit), limit);

@@ -59,7 +59,7 @@ static class PromoteCommand
             }
 
             result.InvocationConfiguration.Output.WriteLine(
-                TextLayout.Fit($"{live.Name.Name} was {outcome.Message}."));
+                TextLayout.Fit(CommandHints.AddContext($"{live.Name.Name} was {outcome.Message}.")));
         });
         return command;
     }

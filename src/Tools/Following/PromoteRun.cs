@@ -231,6 +231,6 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
     public int? Width { get; init; }
 
     Task ReportAsync(string? line) => line is not null && _reported.Add(line)
-        ? log.WriteLineAsync(TextLayout.Wrap(line, Width))
+        ? log.WriteLineAsync(TextLayout.Wrap(CommandHints.AddContext(line), Width))
         : Task.CompletedTask;
 }

@@ -57,7 +57,7 @@ static class PlanCommand
             var cluster = live.Name;
             result.InvocationConfiguration.Output.Write(result.GetValue(output) == "json"
                 ? PlanJson.Of(cluster, forecast)
-                : TextLayout.Fit(PlanText.Of(cluster, forecast)));
+                : TextLayout.Fit(CommandHints.AddContext(PlanText.Of(cluster, forecast))));
             return forecast.Refusals.Count > 0 ? Refused : forecast.HasWork ? SomethingToDo : NothingToDo;
         });
         return command;

@@ -42,7 +42,7 @@ sealed class ForwardText(NamespacedName cluster, TextWriter output, TextWriter e
 
             if (_warned.TryAdd(line, TimeProvider.System.GetTimestamp()))
             {
-                errors.WriteLine($"slotwise: {line.ReplaceLineEndings(" ")}");
+                errors.WriteLine($"slotwise: {CommandHints.AddContext(line).ReplaceLineEndings(" ")}");
             }
         }
     }

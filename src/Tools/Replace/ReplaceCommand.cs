@@ -29,8 +29,8 @@ static class ReplaceCommand
             var run = new ReplaceRun(api, goal, ObserveAsync, Report, TimeProvider.System);
             result.InvocationConfiguration.Output.WriteLine(TextLayout.Fit(await run.RunAsync(token)));
 
-            void Report(string line) =>
-                result.InvocationConfiguration.Error.WriteLine(TextLayout.Wrap(line, TextLayout.ErrorWidth));
+            void Report(string line) => result.InvocationConfiguration.Error.WriteLine(
+                TextLayout.Wrap(CommandHints.AddContext(line), TextLayout.ErrorWidth));
 
             async Task<ClusterView> ObserveAsync(CancellationToken limit) =>
                 await live.ObserveUncheckedAsync(await live.ReadResourceAsync(limit), limit);

@@ -49,7 +49,7 @@ sealed class RedisRestoreRun(IKubernetesApi api, TextWriter progress, TimeProvid
         }
         catch (OperationCanceledException) when (!isDryRun)
         {
-            progress.WriteLine($"Interrupted: {await WithdrawAsync(restore)}");
+            progress.WriteLine(CommandHints.AddContext($"Interrupted: {await WithdrawAsync(restore)}"));
             throw;
         }
         finally
@@ -126,7 +126,7 @@ sealed class RedisRestoreRun(IKubernetesApi api, TextWriter progress, TimeProvid
             else if (status.Approval is null && message != shown)
             {
                 shown = message;
-                progress.WriteLine(message);
+                progress.WriteLine(CommandHints.AddContext(message ?? ""));
             }
         }
     }

@@ -121,7 +121,7 @@ sealed class RestoreCommand
         // Do not word-wrap the status message, as it may end with a command for the user to copy.
         result.InvocationConfiguration.Output.WriteLine(result.GetValue(_output) == "json"
             ? JsonSerializer.Serialize(status, RedisClusterJson.Default.RedisRestoreStatus)
-            : status.Conditions[0].Message);
+            : CommandHints.AddContext($"{status.Conditions[0].Message}"));
     }
 
     static void RefuseBoth(ParseResult result, Option first, Option second)

@@ -59,7 +59,8 @@ sealed class ClusterReader(LiveCluster live) : IAsyncDisposable
     {
         var snapshot = await ReadAsync(token);
         return snapshot.Pods is []
-            ? throw new UserErrorException($"{live.Name.Name} has no pods: slotwise status {live.Name.Name} says why")
+            ? throw new UserErrorException(
+                $"{live.Name.Name} has no pods: slotwise status {live.Name.Name} -n {live.Name.Namespace} says why")
             : !snapshot.IsRedisReachable && !_wasRefused && live.ForwardFailure is { } failure
                 ? throw new UserErrorException(failure)
             : snapshot;

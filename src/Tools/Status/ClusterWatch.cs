@@ -34,13 +34,13 @@ sealed class ClusterWatch(
             snapshot =>
             {
                 last = snapshot;
-                Write(ClusterText.Progress(snapshot));
+                Write(CommandHints.AddContext(ClusterText.Progress(snapshot)));
             },
             Write,
             cancellationToken);
         if (last is not null)
         {
-            output.Write("\n" + ClusterText.Full(last));
+            output.Write("\n" + CommandHints.AddContext(ClusterText.Full(last)));
         }
 
         await FinishAsync(isReady, last, output);

@@ -18,9 +18,9 @@ static class LiveView
             Text.Empty,
         ];
         rows.Add(new Markup(
-            snapshot.IsReady ? "[green]ready[/]" : $"[yellow]{Markup.Escape(ClusterText.State(snapshot))}[/]"));
+            snapshot.IsReady ? "[green]ready[/]" : $"[yellow]{Message(ClusterText.State(snapshot))}[/]"));
         rows.AddRange(
-            ClusterText.Problems(snapshot).Select(problem => new Markup($"[red]{Markup.Escape(problem)}[/]")));
+            ClusterText.Problems(snapshot).Select(problem => new Markup($"[red]{Message(problem)}[/]")));
         rows.AddRange([Text.Empty, Table(snapshot)]);
         if (snapshot.IsReadyButUnreachable)
         {
@@ -30,9 +30,11 @@ static class LiveView
         // List all conditions except Reconciling, whose message is already shown above.
         rows.Add(Text.Empty);
         rows.AddRange(ClusterText.Conditions(snapshot).Where(item => item.Condition.Type != "Reconciling")
-            .Select(item => new Markup($"[{Color(item.Condition)}]{Markup.Escape(TextLayout.Fit(item.Line))}[/]")));
+            .Select(item => new Markup($"[{Color(item.Condition)}]{Message(TextLayout.Fit(item.Line))}[/]")));
         return new Rows(rows);
     }
+
+    static string Message(string text) => Markup.Escape(CommandHints.AddContext(text));
 
     static Grid Progress(ClusterSnapshot snapshot)
     {

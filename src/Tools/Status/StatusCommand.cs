@@ -49,8 +49,9 @@ static class StatusCommand
             if (isOnce)
             {
                 var snapshot = await reader.ReadAsync(cancellationToken);
-                output.Write(
-                    isJson ? StatusJson.Of(snapshot) : ClusterText.Full(snapshot, TextLayout.TerminalWidth));
+                output.Write(isJson
+                    ? StatusJson.Of(snapshot)
+                    : CommandHints.AddContext(ClusterText.Full(snapshot, TextLayout.TerminalWidth)));
                 return 0;
             }
 

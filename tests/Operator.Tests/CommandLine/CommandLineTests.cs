@@ -163,7 +163,8 @@ public sealed class CommandLineTests
 
         AssertOneLine(
             await SlotwiseProcess.RunAsync("status", "sample", "--kubeconfig", api.Kubeconfig),
-            "RedisCluster is not known to the API server: apply config/crd first (kubectl apply -f config/crd)");
+            "RedisCluster is not known to the API server: apply config/crd first "
+                + $"(kubectl apply --kubeconfig {api.Kubeconfig} -f config/crd)");
     }
 
     [Fact]

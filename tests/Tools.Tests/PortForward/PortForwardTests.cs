@@ -71,7 +71,8 @@ public sealed class PortForwardTests
         Assert.Null(await AskAsync(await FollowAsync("10.1.0.0"), "WHO"));
 
         Assert.Contains(
-            "slotwise: pod sample-0-0 cannot be reached (nothing listens on port 6379): if that lasts, see slotwise status sample -n default\n",
+            "slotwise: pod sample-0-0 cannot be reached (nothing listens on port 6379): if that lasts, "
+                + $"see slotwise status sample -n default --kubeconfig {api.Server.Kubeconfig}\n",
             (await forward.TerminateAsync()).Errors);
     }
 

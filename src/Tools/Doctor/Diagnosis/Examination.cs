@@ -56,14 +56,11 @@ public sealed class Examination
 
     internal Workload Workload { get; init; } = Workload.None;
 
-    /// <summary>The given kubeconfig options, which suggested commands need to reach the same API server.</summary>
-    internal string Context { get; init; } = "";
-
     /// <summary>The command-line arguments that select this cluster.</summary>
     internal string Target => $"{View.Observation.Key.Name} {Scope}";
 
-    /// <summary>The command-line options that select this cluster's namespace, in the user's context.</summary>
-    internal string Scope => $"-n {Namespace}{Context}";
+    /// <summary>The command-line option that selects this cluster's namespace.</summary>
+    internal string Scope => $"-n {Namespace}";
 
     internal string Namespace => View.Observation.Key.Namespace;
 

@@ -7,6 +7,7 @@ using Slotwise.Reconcilers.Tests.Access;
 using Slotwise.Reconcilers.Tests.Encryption;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Redis;
+using Slotwise.Tools.CommandLine;
 using Slotwise.Tools.Doctor.Diagnosis;
 
 namespace Slotwise.Tools.Tests.Doctor.Diagnosis;
@@ -269,8 +270,9 @@ public sealed class ChecksTests
     {
         var options = (
             from row in Table.Values
-            from finding in Checks.Run(row.Patient.Examine(" --context prod"))
-            from option in Regex.Matches($"{finding.Remedy}\n{finding.Command}", @" -n \S+( --context)?.*")
+            from finding in Checks.Run(row.Patient.Examine())
+            let advice = CommandHints.AddContext($"{finding.Remedy}\n{finding.Command}", ["--context", "prod"])
+            from option in Regex.Matches(advice, @" -n \S+( --context)?.*")
             select option.Value).ToList();
 
         Assert.NotEmpty(options);

@@ -75,13 +75,12 @@ sealed record Patient(Given Given)
         return this;
     }
 
-    public Examination Examine(string context = "")
+    public Examination Examine()
     {
         var view = Given.Build();
         return new Examination(view)
         {
             HasOperator = HasOperator,
-            Context = context,
             Budgets = [.. view.Observation.Objects.DisruptionBudgets, .. _budgets],
             Facts = view.Members.ToDictionary(
                 member => member.Pod.Name,

@@ -28,7 +28,7 @@ static class OperatorCheck
                 Name,
                 "no operator manages the cluster: nothing is repaired or changed, and its status is stale",
                 $"start it, or have it watch namespace {exam.Namespace} "
-                + $"(kubectl get pods -A{exam.Context} -l app.kubernetes.io/name=slotwise)");
+                + "(kubectl get pods -A -l app.kubernetes.io/name=slotwise)");
         }
 
         if (exam.IsPaused)
