@@ -15,8 +15,12 @@ namespace Slotwise.CrdGenerator;
 /// </summary>
 sealed class SchemaBuilder(Descriptions descriptions, ResourceKind resource)
 {
-    /// <summary>What Kubernetes takes, without negative amounts.</summary>
-    const string QuantityPattern = "^[+]?([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$";
+    /// <summary>
+    /// The pattern for resource quantities. The API server's error quotes it, so it starts with advice for the user,
+    /// which <c>{0}</c> excludes from matching. A CEL rule with a message is not possible: CEL cannot read a value
+    /// without a type, and int-or-string would reject <c>cpu: 0.5</c>.
+    /// </summary>
+    const string QuantityPattern = $"({Quantity.Expected}){{0}}{Quantity.Pattern}";
 
     /// <summary>The largest integer that every JSON reader on the way keeps exactly.</summary>
     const long LargestInteger = 9007199254740991;

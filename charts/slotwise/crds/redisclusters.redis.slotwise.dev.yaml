@@ -162,7 +162,7 @@ spec:
                       minimum: 0
                       maximum: 9007199254740991
                       maxLength: 64
-                      pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                      pattern: '(a quantity such as 500m or 512Mi: write 2Gi, not 2GB){0}^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$'
                       maxItems: 0
                       maxProperties: 0
                       not:
@@ -179,7 +179,7 @@ spec:
                       minimum: 0
                       maximum: 9007199254740991
                       maxLength: 64
-                      pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                      pattern: '(a quantity such as 500m or 512Mi: write 2Gi, not 2GB){0}^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$'
                       maxItems: 0
                       maxProperties: 0
                       not:
@@ -1861,7 +1861,7 @@ spec:
                           minimum: 0
                           maximum: 9007199254740991
                           maxLength: 64
-                          pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                          pattern: '(a quantity such as 500m or 512Mi: write 2Gi, not 2GB){0}^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$'
                           maxItems: 0
                           maxProperties: 0
                           not:
@@ -1878,7 +1878,7 @@ spec:
                           minimum: 0
                           maximum: 9007199254740991
                           maxLength: 64
-                          pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                          pattern: '(a quantity such as 500m or 512Mi: write 2Gi, not 2GB){0}^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$'
                           maxItems: 0
                           maxProperties: 0
                           not:
@@ -1985,7 +1985,7 @@ spec:
                               minimum: 0
                               maximum: 9007199254740991
                               maxLength: 64
-                              pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                              pattern: '(a quantity such as 500m or 512Mi: write 2Gi, not 2GB){0}^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$'
                               maxItems: 0
                               maxProperties: 0
                               not:
@@ -2002,7 +2002,7 @@ spec:
                               minimum: 0
                               maximum: 9007199254740991
                               maxLength: 64
-                              pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                              pattern: '(a quantity such as 500m or 512Mi: write 2Gi, not 2GB){0}^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$'
                               maxItems: 0
                               maxProperties: 0
                               not:
@@ -2407,7 +2407,7 @@ spec:
                               minimum: 0
                               maximum: 9007199254740991
                               maxLength: 64
-                              pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                              pattern: '(a quantity such as 500m or 512Mi: write 2Gi, not 2GB){0}^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$'
                               maxItems: 0
                               maxProperties: 0
                               not:
@@ -2424,7 +2424,7 @@ spec:
                               minimum: 0
                               maximum: 9007199254740991
                               maxLength: 64
-                              pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                              pattern: '(a quantity such as 500m or 512Mi: write 2Gi, not 2GB){0}^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$'
                               maxItems: 0
                               maxProperties: 0
                               not:
@@ -2797,7 +2797,7 @@ spec:
                               minimum: 0
                               maximum: 9007199254740991
                               maxLength: 64
-                              pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                              pattern: '(a quantity such as 500m or 512Mi: write 2Gi, not 2GB){0}^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$'
                               maxItems: 0
                               maxProperties: 0
                               not:
@@ -2814,7 +2814,7 @@ spec:
                               minimum: 0
                               maximum: 9007199254740991
                               maxLength: 64
-                              pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                              pattern: '(a quantity such as 500m or 512Mi: write 2Gi, not 2GB){0}^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$'
                               maxItems: 0
                               maxProperties: 0
                               not:
@@ -3108,7 +3108,7 @@ spec:
                           minimum: 0
                           maximum: 9007199254740991
                           maxLength: 64
-                          pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                          pattern: '(a quantity such as 500m or 512Mi: write 2Gi, not 2GB){0}^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$'
                           maxItems: 0
                           maxProperties: 0
                           not:
@@ -3125,7 +3125,7 @@ spec:
                           minimum: 0
                           maximum: 9007199254740991
                           maxLength: 64
-                          pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                          pattern: '(a quantity such as 500m or 512Mi: write 2Gi, not 2GB){0}^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$'
                           maxItems: 0
                           maxProperties: 0
                           not:

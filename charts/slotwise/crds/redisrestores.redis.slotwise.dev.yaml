@@ -286,7 +286,7 @@ spec:
                               minimum: 0
                               maximum: 9007199254740991
                               maxLength: 64
-                              pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                              pattern: '(a quantity such as 500m or 512Mi: write 2Gi, not 2GB){0}^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$'
                               maxItems: 0
                               maxProperties: 0
                               not:
@@ -303,7 +303,7 @@ spec:
                               minimum: 0
                               maximum: 9007199254740991
                               maxLength: 64
-                              pattern: ^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$
+                              pattern: '(a quantity such as 500m or 512Mi: write 2Gi, not 2GB){0}^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$'
                               maxItems: 0
                               maxProperties: 0
                               not:

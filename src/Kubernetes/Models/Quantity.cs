@@ -9,6 +9,12 @@ namespace Slotwise.Kubernetes.Models;
 [JsonConverter(typeof(QuantityConverter))]
 public readonly record struct Quantity : IComparable<Quantity>
 {
+    /// <summary>Describes a valid quantity in error messages. It is also part of a pattern in the CRDs.</summary>
+    public const string Expected = "a quantity such as 500m or 512Mi: write 2Gi, not 2GB";
+
+    /// <summary>The regular expression for what Kubernetes accepts, without negative amounts.</summary>
+    public const string Pattern = @"^[+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?$";
+
     static readonly (string Suffix, decimal Factor)[] Suffixes =
     [
         ("Ki", 1024m), ("Mi", 1048576m), ("Gi", 1073741824m), ("Ti", 1099511627776m), ("Pi", 1125899906842624m), ("Ei", 1152921504606846976m),
@@ -90,7 +96,7 @@ public sealed class QuantityConverter : JsonConverter<Quantity>
             : reader.GetString();
         return Quantity.TryParse(text, out var quantity)
             ? quantity
-            : throw new JsonException($"\"{text}\" is not a quantity, such as 512Mi or 2Gi");
+            : throw new JsonException($"\"{text}\" is not {Quantity.Expected}");
     }
 
     public override void Write(Utf8JsonWriter writer, Quantity value, JsonSerializerOptions options) => writer.WriteStringValue(value.ToString());

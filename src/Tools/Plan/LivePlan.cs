@@ -101,10 +101,16 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
         var causes =
             from cause in error.Status.Details?.Causes ?? []
             where cause.Field != "<nil>" || cause.Message?.Contains("not checked", StringComparison.Ordinal) != true
-            select cause.Field is null or "<nil>" ? $"{cause.Message}" : $"{cause.Field}: {cause.Message}";
+            select cause.Field is null or "<nil>" ? $"{cause.Message}" : $"{cause.Field}: {Reword(cause.Message)}";
         var refusals = causes.DefaultIfEmpty(error.Message).Select(message => new Refusal(Invalid, message));
         return new Forecast { Refusals = [.. refusals] };
     }
+
+    /// <summary>Replaces the regular expression in the API server's error for an invalid resource quantity.</summary>
+    static string? Reword(string? message) =>
+        message?.Contains(Quantity.Pattern, StringComparison.Ordinal) == true
+            ? $"must be {Quantity.Expected}"
+            : message;
 
     /// <summary>Whether spec.follow is new, or differs in more than its key filter and its pod's settings.</summary>
     static bool NeedsSourceCheck(RedisClusterFollow? old, RedisClusterFollow follow) =>

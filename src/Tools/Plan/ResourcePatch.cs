@@ -50,7 +50,10 @@ static class ResourcePatch
         }
         catch (JsonException error)
         {
-            throw new UserErrorException($"{error.Path?.TrimStart('$', '.')}: a value is missing or of the wrong type: see kubectl explain redisclusters.redis.slotwise.dev.spec", error);
+            var problem = error.Message.Contains(Quantity.Expected, StringComparison.Ordinal)
+                ? $"must be {Quantity.Expected}"
+                : "a value is missing or of the wrong type: see kubectl explain redisclusters.redis.slotwise.dev.spec";
+            throw new UserErrorException($"{error.Path?.TrimStart('$', '.')}: {problem}", error);
         }
     }
 

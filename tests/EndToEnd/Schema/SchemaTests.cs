@@ -41,6 +41,21 @@ public sealed class SchemaTests(OwnDefinition definition) : IClassFixture<OwnDef
     [InlineData("""{"storage":{"size":"0"}}""")]
     public async Task What_is_no_amount_is_refused(string spec) => Assert.Contains("Invalid value", await definition.TryCreateAsync("orders", spec, isDryRun: true), StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("limits", "memory", "2GB")]
+    [InlineData("requests", "memory", "512mb")]
+    [InlineData("requests", "cpu", "2 cores")]
+    [InlineData("limits", "ephemeral-storage", "1GiB")]
+    public async Task A_misspelled_quantity_is_refused_with_the_right_spelling(string map, string name, string value)
+    {
+        var spec = $$"""{"resources":{"{{map}}":{"{{name}}":"{{value}}"} } }""";
+
+        var refusal = await definition.TryCreateAsync("orders", spec, isDryRun: true);
+
+        Assert.Contains($"spec.resources.{map}.{name}", refusal, StringComparison.Ordinal);
+        Assert.Contains("write 2Gi, not 2GB", refusal, StringComparison.Ordinal);
+    }
+
     /// <summary>In the ACL file it would begin another user.</summary>
     [Fact]
     public async Task A_rule_with_a_line_break_is_refused() => Assert.Contains(

@@ -59,5 +59,16 @@ public sealed class ResourcePatchTests
         Assert.StartsWith("spec.shards: ", error.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_misspelled_quantity_is_named_with_the_right_spelling()
+    {
+        const string File = """{"spec":{"shards":3,"image":"redis:7.0","resources":{"limits":{"memory":"2GB"}}}}""";
+
+        var error = Assert.Throws<UserErrorException>(() => Apply(Live, File));
+
+        Assert.StartsWith("spec.resources.limits.memory: ", error.Message, StringComparison.Ordinal);
+        Assert.EndsWith("write 2Gi, not 2GB", error.Message, StringComparison.Ordinal);
+    }
+
     static RedisCluster Apply(RedisCluster live, string file) => ResourcePatch.Apply(live, ResourcePatch.OfFile(JsonNode.Parse(file)!.AsObject(), live));
 }
