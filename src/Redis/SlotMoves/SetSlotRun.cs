@@ -153,9 +153,11 @@ sealed class SetSlotRun
     {
         var open = await ImportAsync(group, cancellationToken);
         var (opened, nonEmpty) = await MigrateAsync(open, cancellationToken);
+
+        // Keys of a slot that is not marked on both sides must stay, as no redirection would lead clients to them.
         await _transfer.SendAsync(
             nonEmpty,
-            listed,
+            [.. listed.Where(slot => nonEmpty.Contains(slot.Slot))],
             () => _time.GetElapsedTime(_started) >= _move.TimeBudget * MaxTimeBudgets,
             cancellationToken);
         await FinishAsync(opened.Except(_transfer.Unfinished), cancellationToken);

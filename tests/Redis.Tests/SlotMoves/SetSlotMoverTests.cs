@@ -57,6 +57,22 @@ public sealed class SetSlotMoverTests
         await cluster.AssertOwnerAsync(1, 0, slots);
     }
 
+    [Theory]
+    [MemberData(nameof(MovingCluster.Servers), MemberType = typeof(MovingCluster))]
+    public async Task Keys_stay_on_a_source_that_refuses_to_mark_their_slot(string product, string version)
+    {
+        await using var cluster = await MovingCluster.StartAsync(product, version);
+        await using var source = await cluster.ConnectAsync(0);
+        var slots = SlotSet.Of(SlotHash.Of("kept"));
+        await source.ExecuteAsync(new RedisCommand("SET", "kept", "here"));
+        await source.ExecuteAsync(ServerCommands.AclSetUser("default", ["-cluster|setslot"]));
+
+        var obstacles = await cluster.MoveAsync(0, 1, slots);
+
+        Assert.Equal(SlotMoveObstacleKind.NoPermission, Assert.Single(obstacles).Kind);
+        Assert.Equal("here", (await source.ExecuteAsync([new RedisCommand("GET", "kept")]))[0].AsText());
+    }
+
     /// <summary>A slot that is imported is not rebound by gossip, and a server refuses keys of a slot that has no owner in its table.</summary>
     [Fact]
     public async Task A_target_that_lost_track_of_the_owner_is_told()
