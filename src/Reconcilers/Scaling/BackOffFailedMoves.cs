@@ -20,17 +20,21 @@ public static class BackOffFailedMoves
     static RuleResult Plan(ClusterView view, Member source)
     {
         var reports = FindOutgoing(view, source);
-        var cancellations =
-            from report in reports
-            where report.Job is { Method: SlotMoveMethod.RedisTask, IsExport: false }
-            where report.Job is { State: SlotMoveJobState.Failed, WasCancelledByPause: false }
-            select new CancelMoves(report.Reporter.MemberRef, [report.Job]);
         var jobs = reports.ConvertAll(report => report.Job);
         var running = jobs.Find(job => job.State == SlotMoveJobState.InProgress);
         Wait[] waits = running is not null && SlotPlan.Of(view)?.Operation is null
             ? [new("Moving", $"{source} is migrating slots {running.Slots}", JobInterval) { IsLocal = true }]
             : [];
-        return RuleResult.Join([new([.. cancellations], waits, []), BackOff(view, source, jobs, running)]);
+        var backOff = BackOff(view, source, jobs, running);
+
+        // Redis keeps a failed job active on both sides: the target retries it, and the source rejects CLUSTER SETSLOT
+        // for its slots. Cancelling overwrites the error, so the source keeps its job while the status quotes that.
+        var cancellations =
+            from report in reports
+            where report.Job is { Method: SlotMoveMethod.RedisTask, State: SlotMoveJobState.Failed }
+            where !report.Job.WasCancelledByPause && (!report.Job.IsExport || backOff.Refusals.Count == 0)
+            select new CancelMoves(report.Reporter.MemberRef, [report.Job]);
+        return RuleResult.Join([new([.. cancellations], waits, []), backOff]);
     }
 
     /// <summary>Whether the shard is in its retry delay after a failed job, and may start no new one.</summary>

@@ -5,7 +5,7 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>Cancels a server's slot migration jobs. The slots keep their owner.</summary>
-/// <param name="Server">On Valkey the source, all of whose jobs are cancelled; on Redis the target.</param>
+/// <param name="Server">On Valkey the source, all of whose jobs are cancelled; on Redis either side.</param>
 /// <param name="Jobs">The jobs, as this server reports them.</param>
 public sealed record CancelMoves(MemberReference Server, IReadOnlyList<SlotMoveJob> Jobs) : IRepair
 {

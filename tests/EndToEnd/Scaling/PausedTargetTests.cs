@@ -8,8 +8,11 @@ namespace Slotwise.EndToEnd.Scaling;
 [Collection(OneAtATime.Name)]
 public sealed class PausedTargetTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
-    [Fact]
-    public async Task Scaling_finishes_after_a_client_pause_has_cancelled_an_import()
+    /// <summary>After two failed jobs, the slots move key by key, which the source's failed job must not block.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Scaling_finishes_after_client_pauses_have_cancelled_imports(int imports)
     {
         var ns = await CreateNamespaceAsync("paused");
         var cluster = ns.Cluster("orders") with { IsSecured = false, Image = "redis:8.8" };
@@ -21,15 +24,18 @@ public sealed class PausedTargetTests(KubernetesFixture kubernetes) : EndToEndTe
         await source.ExecuteAsync(ServerCommands.ConfigSet("rdb-key-save-delay", "100000"));
 
         await cluster.ChangeAsync("\"shards\": 2");
-        await EventuallyAsync("the source exports slots", async () =>
-            (await source.ExecuteAsync(SlotJobCommands.RedisTasks)).Count > 0 ? null : "it lists no job");
-        await using var target = await ConnectAsync(cluster, "orders-1-0");
-        await EventuallyAsync("a pause cancels an import", async () =>
+        for (var cancelled = 0; cancelled < imports; cancelled++)
         {
+            await EventuallyAsync("the source exports slots", async () =>
+                (await source.ExecuteAsync(SlotJobCommands.RedisTasks)).Any(job => job.State == SlotMoveJobState.InProgress)
+                    ? null
+                    : "it runs no job");
+            await using var target = await ConnectAsync(cluster, "orders-1-0");
             await target.ExecuteAsync(new RedisCommand("CLIENT", "PAUSE", 10, "WRITE"));
             var jobs = await target.ExecuteAsync(SlotJobCommands.RedisTasks);
-            return jobs.Any(job => job.WasCancelledByPause) ? null : "no import was running";
-        });
+            Assert.Equal(cancelled + 1, jobs.Count(job => job.WasCancelledByPause));
+        }
+
         await source.ExecuteAsync(ServerCommands.ConfigSet("rdb-key-save-delay", "0"));
 
         await cluster.WaitUntilShapedAsync(2, 0, OneAtATime.ScalesWithin);

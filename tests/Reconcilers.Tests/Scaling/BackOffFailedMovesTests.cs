@@ -35,6 +35,16 @@ public sealed class BackOffFailedMovesTests
             Records, "waits: MoveFailed", "refuses: MoveFailed"
         },
         {
+            "the source still has a failed Redis job, whose error the status quotes",
+            FailedAtRedisSource().Retrying("1 job-1 2026-01-01T12:00:05Z"),
+            "waits: MoveFailed", "refuses: MoveFailed"
+        },
+        {
+            "the source still has a failed Redis job, which blocks moving its slots key by key",
+            FailedAtRedisSource().Retrying("2 job-1 2026-01-01T12:00:20Z"),
+            "cancel slot migrations of orders-0-0"
+        },
+        {
             "the failure is recorded",
             Valkey(SlotMoveJobState.Failed).Retrying("1 job-1 2026-01-01T12:00:05Z"),
             "waits: MoveFailed", "refuses: MoveFailed"
@@ -116,6 +126,12 @@ public sealed class BackOffFailedMovesTests
 
         Assert.Equal(after, MoveRetry.After(last, "job-1", Given.Now).ToString());
     }
+
+    static Given FailedAtRedisSource() => ScalingOutBy(SlotMoveMethod.RedisTask).Server("orders-0-0", source =>
+    {
+        Exports(Half, "orders-1-0", SlotMoveJobState.Failed)(source);
+        source.Jobs = [source.Jobs[0] with { Method = SlotMoveMethod.RedisTask }];
+    });
 
     /// <summary>Half of the slots are to move to the new shard, in a job of the source.</summary>
     static Given Valkey(SlotMoveJobState state) =>
