@@ -295,7 +295,7 @@ spec:
                     maximum: 9007199254740991
                     maxLength: 1024
                   busy-reply-threshold:
-                    description: Milliseconds after which a slow script may be ended, 1 to 30000.
+                    description: Milliseconds after which a slow script may be killed, 1 to 30000.
                     x-kubernetes-int-or-string: true
                     anyOf:
                     - type: integer
@@ -415,7 +415,7 @@ spec:
                     maximum: 9007199254740991
                     maxLength: 1024
                   cluster-node-timeout:
-                    description: Milliseconds after which a silent server is taken for failed, 2000 to 60000.
+                    description: Milliseconds after which an unresponsive server is considered failed, 2000 to 60000.
                     x-kubernetes-int-or-string: true
                     anyOf:
                     - type: integer

@@ -26,7 +26,9 @@ static partial class ReferencePage
             $"[TopologySpreadConstraint]({Concepts}/scheduling-eviction/topology-spread-constraints/)",
     };
 
-    public static string Write(JsonNode definition)
+    /// <param name="file">The page's file name.</param>
+    /// <param name="sections">The first section with each set of fields, on this page or an earlier one.</param>
+    public static string Write(JsonNode definition, string file, Dictionary<string, Section> sections)
     {
         var spec = definition["spec"]!;
         var version = Assert.Single(spec["versions"]!.AsArray())!;
@@ -54,25 +56,25 @@ static partial class ReferencePage
 
             """.ReplaceLineEndings("\n"));
         WriteRules(page, schema);
-        Dictionary<string, string> sections = [];
-        WriteObject(page, "spec", schema["properties"]!["spec"]!, sections);
-        WriteObject(page, "status", schema["properties"]!["status"]!, sections);
+        WriteObject(page, new(file, "spec"), schema["properties"]!["spec"]!, sections);
+        WriteObject(page, new(file, "status"), schema["properties"]!["status"]!, sections);
         page.Append("\n## Columns of `kubectl get`\n\n| Column | Source |\n|---|---|\n").AppendJoin("", columns);
         return page.ToString();
     }
 
-    /// <param name="sections">The path of the first section with each set of fields. Later ones link to it.</param>
-    static void WriteObject(StringBuilder page, string path, JsonNode schema, Dictionary<string, string> sections)
+    /// <param name="sections">The first section with each set of fields. Later ones link to it.</param>
+    static void WriteObject(StringBuilder page, Section section, JsonNode schema, Dictionary<string, Section> sections)
     {
+        var path = section.Path;
         var element = schema["items"] ?? schema;
         var fields = element["properties"]!.AsObject();
         var required = Strings(element["required"]).ToList();
         page.Append(path.Contains('.') ? "\n### `" : "\n## `").Append(path).Append("`\n\n");
         page.Append(Text(schema["description"])).Append("\n\n");
-        if (!sections.TryAdd(fields.ToJsonString(), path))
+        if (!sections.TryAdd(fields.ToJsonString(), section))
         {
             var first = sections[fields.ToJsonString()];
-            var link = $"[`{first}`]({Anchor(first)})";
+            var link = $"[`{first.Path}`]({(first.File == section.File ? "" : first.File)}{Anchor(first.Path)})";
             page.Append("It has the same fields as ").Append(link).Append(".\n");
             WriteRules(page, schema);
             return;
@@ -101,7 +103,7 @@ static partial class ReferencePage
         WriteRules(page, schema);
         foreach (var (name, field) in fields.Where(field => HasSection(field.Key, field.Value!)))
         {
-            WriteObject(page, $"{path}.{name}", field!, sections);
+            WriteObject(page, section with { Path = $"{path}.{name}" }, field!, sections);
         }
     }
 
@@ -198,4 +200,7 @@ static partial class ReferencePage
 
     [GeneratedRegex(@"(?<=\.) (?=[A-Z])")]
     private static partial Regex SentenceEnd();
+
+    /// <summary>The section of a page that describes the field with this path.</summary>
+    public sealed record Section(string File, string Path);
 }

@@ -8,16 +8,20 @@ namespace Slotwise.Reconcilers.Tests.Manual;
 public sealed class ReferencePageTests
 {
     [Fact]
-    public void The_reference_is_what_make_manifests_writes() => Assert.All(ResourceKind.All, kind =>
+    public void The_reference_is_what_make_manifests_writes()
     {
-        var page = kind == ResourceKind.Clusters ? "docs/reference.md" : $"docs/reference-{kind.Kind.Plural}.md";
-        var definition = KubernetesYaml.Read(Repository.Read($"config/crd/{kind.Name}.yaml"))!;
-        var generated = ReferencePage.Write(definition);
-        if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
+        Dictionary<string, ReferencePage.Section> sections = [];
+        Assert.All(ResourceKind.All, kind =>
         {
-            File.WriteAllText(Path.Combine(Repository.Root, page), generated);
-        }
+            var file = kind == ResourceKind.Clusters ? "reference.md" : $"reference-{kind.Kind.Plural}.md";
+            var definition = KubernetesYaml.Read(Repository.Read($"config/crd/{kind.Name}.yaml"))!;
+            var generated = ReferencePage.Write(definition, file, sections);
+            if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
+            {
+                File.WriteAllText(Path.Combine(Repository.Root, "docs", file), generated);
+            }
 
-        Assert.Equal(generated, Repository.Read(page));
-    });
+            Assert.Equal(generated, Repository.Read($"docs/{file}"));
+        });
+    }
 }

@@ -15,8 +15,10 @@ public static partial class RedisClusterRules
     /// </summary>
     public static IReadOnlyDictionary<string, string> KnownDirectives => new SortedDictionary<string, string>(
         OwnedDirectives.Known.ToDictionary(name => name, _ => "Set by the operator: leave it out.").Concat(Aliases.ToDictionary(name => name, _ => "An old name: write the new one."))
-            .Append(new("busy-reply-threshold", "Milliseconds after which a slow script may be ended, 1 to 30000."))
-            .Append(new("cluster-node-timeout", "Milliseconds after which a silent server is taken for failed, 2000 to 60000."))
+            .Append(new("busy-reply-threshold", "Milliseconds after which a slow script may be killed, 1 to 30000."))
+            .Append(new(
+                "cluster-node-timeout",
+                "Milliseconds after which an unresponsive server is considered failed, 2000 to 60000."))
             .Append(new("cluster-replica-validity-factor", "For how many of these times a replica may have been without its master and still take over, 1 to 99999."))
             .Append(new("min-replicas-to-write", "How many replicas must be there for a master to take writes, fewer than replicasPerShard."))
             .ToDictionary(),
