@@ -96,8 +96,11 @@ public sealed class QuantityConverter : JsonConverter<Quantity>
             : reader.GetString();
         return Quantity.TryParse(text, out var quantity)
             ? quantity
-            : throw new JsonException($"\"{text}\" is not {Quantity.Expected}");
+            : throw new InvalidQuantityException(text);
     }
 
     public override void Write(Utf8JsonWriter writer, Quantity value, JsonSerializerOptions options) => writer.WriteStringValue(value.ToString());
 }
+
+/// <summary>A JSON value is not a valid <see cref="Quantity"/>.</summary>
+public sealed class InvalidQuantityException(string? text) : JsonException($"\"{text}\" is not {Quantity.Expected}");

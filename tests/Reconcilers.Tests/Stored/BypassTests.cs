@@ -61,7 +61,7 @@ public sealed class BypassTests
         // what releases have written
         "StablePhrases:4",
         // the words of Kubernetes
-        "KubernetesApiException PodDialer LivePlan:2 ServiceRefusals PodAdmissionCheck ReplaceStatefulSet",
+        "KubernetesApiException PodDialer LivePlan:3 ServiceRefusals PodAdmissionCheck ReplaceStatefulSet",
         "ApplyExternalService:3 MissingPrograms:2 NormalStartup:2 NodeObservation ReplaceStuckPods ReplacePod",
         "FreeCapacityForPods:2 ReportExporters",
         // the words of servers and of their settings
