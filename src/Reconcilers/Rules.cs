@@ -119,6 +119,9 @@ public static class Rules
         // Late, because finishing an interrupted slot move can take long, or be refused until the user decides.
         OpenSlots.Finish,
 
+        // Late too, as it takes a second at a time. No new slot move starts until these keys are gone.
+        DeleteStaleCopies.Plan,
+
         // The following rules change nothing. They report problems that the user must fix, whatever else is wrong.
         RefuseTemplate.Plan,
         RefuseUpdate.Plan,

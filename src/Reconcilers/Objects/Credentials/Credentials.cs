@@ -37,17 +37,19 @@ public static class Credentials
     public const string ClientPasswordKey = "password";
 
     /// <summary>
-    /// The operator's ACL permissions for protecting memory, fencing and handovers. Pods of earlier releases lack them.
+    /// The operator's ACL permissions for protecting memory, fencing, handovers and deleting stale copies of keys. Pods
+    /// of earlier releases lack them.
     /// </summary>
     public const string GuardRules =
-        $"+wait +client|kill +client|pause +client|list {NoEvictRule} +memory|purge +script|flush +cluster|links";
+        $"+wait +client|kill +client|pause +client|list {NoEvictRule} +memory|purge +script|flush +cluster|links "
+        + "+unlink";
 
     /// <summary>Lets a connection exempt itself from <c>maxmemory-clients</c>.</summary>
     const string NoEvictRule = "+client|no-evict";
 
     /// <summary>
     /// The operator's permissions: exactly the commands that it sends. Data access is limited to what slot migration
-    /// needs: reading the sizes of keys, migrating keys, and comparing two copies of a key.
+    /// needs: reading the sizes of keys, migrating keys, comparing two copies of a key, and deleting a stale one.
     /// </summary>
     const string OperatorRules =
         "~* resetchannels -@all +ping +info +multi +exec +cluster +command|info +config|get +config|set "
@@ -56,7 +58,7 @@ public static class Credentials
         + "+acl|list +acl|setuser +acl|deluser +acl|load +wait +role +client|kill "
         + $"+client|pause +client|list {NoEvictRule} +memory|purge +script|flush "
         + "+function|list +function|dump +function|restore "
-        + "+memory|usage +migrate +asking +dump +type +hgetall +lrange +smembers +zrange";
+        + "+memory|usage +migrate +asking +dump +type +hgetall +lrange +smembers +zrange +unlink";
 
     /// <summary>The operator's extra permissions in a cluster with modules, to find their commands and keys.</summary>
     const string ModuleRules = "+module|list +command|list +scan";

@@ -22,8 +22,8 @@ public static class CommandKinds
     }
 
     /// <summary>Whether it writes keys: what the server calls a write, which is held back and refused for other reasons than the rest.</summary>
-    public static bool WritesKeys(string name) => name is "SET" or "DEL" or "RESTORE" or "RESTORE-ASKING" or "MIGRATE"
-        or "FUNCTION RESTORE" or "FLUSHALL" or "FUNCTION DELETE" or "FUNCTION LOAD";
+    public static bool WritesKeys(string name) => name is "SET" or "DEL" or "UNLINK" or "RESTORE" or "RESTORE-ASKING"
+        or "MIGRATE" or "FUNCTION RESTORE" or "FLUSHALL" or "FUNCTION DELETE" or "FUNCTION LOAD";
 
     /// <summary>Whether it is answered while the data set is being read.</summary>
     public static bool IsAnsweredWhileLoading(string name) =>

@@ -11,7 +11,7 @@ static class CommandKeys
         {
             case "GET" or "SET" or "TYPE" or "DUMP" or "RESTORE" or "RESTORE-ASKING":
                 return [command.ArgumentText(1)];
-            case "DEL" or "EXISTS" or "MGET":
+            case "DEL" or "UNLINK" or "EXISTS" or "MGET":
                 return From(command, 1);
             case "MEMORY USAGE":
                 return [command.ArgumentText(2)];

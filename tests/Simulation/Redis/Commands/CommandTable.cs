@@ -52,7 +52,7 @@ static class CommandTable
                 : RespValue.Array(),
             "GET" => keys.TryGet(command.ArgumentText(1), out var value) ? RespValue.Text(value.Text) : RespValue.Null,
             "SET" => Set(server, command),
-            "DEL" => Delete(server, CommandKeys.Of(command, name)),
+            "DEL" or "UNLINK" => Delete(server, CommandKeys.Of(command, name)),
             "EXISTS" => RespValue.Integer(CommandKeys.Of(command, name).Count(key => keys.TryGet(key, out _))),
             "TYPE" => RespValue.SimpleString(
                 keys.TryGet(command.ArgumentText(1), out _) ? ServerModule.TypeOf(command.ArgumentText(1)) : "none"),
