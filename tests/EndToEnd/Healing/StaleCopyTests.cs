@@ -21,6 +21,7 @@ public sealed class StaleCopyTests(KubernetesFixture kubernetes) : EndToEndTest(
         var source = nodes.Single(node => node.Slots.Contains(slot));
         var target = nodes.First(node => node.IsMaster && node != source);
         var successor = nodes.Single(node => node.MasterId == target.Id);
+        var peers = nodes.Where(node => node != target).Select(cluster.PodOf);
 
         // With the highest epoch, the target keeps that epoch when it takes the slot, so the election outranks it.
         var epoch = (await cluster.AskAsync(target.Ip, "CLUSTER", "BUMPEPOCH")).Trim().Split(' ')[1];
@@ -28,13 +29,14 @@ public sealed class StaleCopyTests(KubernetesFixture kubernetes) : EndToEndTest(
             (await cluster.AskAllAsync("CLUSTER", "NODES")).FirstOrDefault(
                 table => $"{ClusterNodesTable.Parse(table).Find(target.Id)!.ConfigEpoch}" != epoch));
 
-        // The slot's keys reach the target and its replica. Only the target learns that the move is complete.
+        // The slot's keys reach the target and its replica. Only the target, which the operator still
+        // reaches, learns that the move is complete.
         await cluster.ChangeAsync("\"paused\": true");
         await cluster.WaitForConditionAsync("Reconciling", "Paused");
         await SendAsync(target, $"CLUSTER SETSLOT {slot} IMPORTING {source.Id}");
         await SendAsync(source, $"CLUSTER SETSLOT {slot} MIGRATING {target.Id}");
         await SendAsync(target, "ASKING", "SET {cart}:kept old", "ASKING", "SET {cart}:deleted old", "WAIT 1 5000");
-        await Kubernetes.LocalkubeAsync(["cut", cluster.PodOf(target), "-n", ns.Name]);
+        await Kubernetes.LocalkubeAsync(["cut", cluster.PodOf(target), "-n", ns.Name, .. peers]);
         await SendAsync(target, $"CLUSTER SETSLOT {slot} NODE {target.Id}", "SET {cart}:kept new", "DEL {cart}:deleted");
         await cluster.ChangeAsync("\"paused\": false");
         await EventuallyAsync("the replica is elected", async () =>
