@@ -173,6 +173,7 @@ public static class RebalanceSlots
             nameof(NewMove), view => view.Members.Select(member => member.MemberRef).ToList());
         var correctsSkew = view.Spec.Rebalance.Measure != RebalanceMeasure.Slots
             && SlotPlan.Of(view)?.Kind == SlotOperationKind.Rebalancing;
+        var reset = ReplicaJobReset.For(target, FindIncomingSlots(view, target));
         return new MoveSlots(
             source.MemberRef,
             target.MemberRef,
@@ -185,7 +186,8 @@ public static class RebalanceSlots
             AllowEviction = view.AllowsEviction && !correctsSkew,
             Reshapes = true,
             IsThrottled = view.Observation.Memory.Throttles(source.Shard, target.Shard),
-            Senders = method == SlotMoveMethod.SetSlot ? CountSenders(view, target) : 1,
+            Senders = method == SlotMoveMethod.SetSlot && reset is null ? CountSenders(view, target) : 1,
+            Reset = reset,
             MissingIndexRefusal = ModuleMoves.ExplainMissingIndex(source, target, SlotMoveMethod.SetSlot),
             Search = FragileKeySearch.For(view, source, method, FindOutgoingSlots(view, source)),
             JobSizer = JobSizeOf(view, source),
@@ -201,6 +203,13 @@ public static class RebalanceSlots
         var plan = SlotPlan.Of(view)!;
         var moves = plan.Transfers.Where(move => plan.Holders[move.From].Master?.Id == source.Id);
         return SlotSet.Of([.. moves.SelectMany(move => move.Slots)]);
+    });
+
+    static SlotSet FindIncomingSlots(ClusterView view, Member target) => view.GetOrCompute($"arriving {target}", _ =>
+    {
+        var plan = SlotPlan.Of(view)!;
+        var moves = plan.Transfers.Where(move => plan.Holders[move.To].Master?.Id == target.Id);
+        return SlotSet.UnionOf(moves.Select(move => move.Slots));
     });
 
     /// <summary>

@@ -60,6 +60,9 @@ public sealed record MoveSlots(
     /// </summary>
     public JobSizer? JobSizer { get; init; }
 
+    /// <summary>What the target needs before keys are sent to it. The move then starts in the next reconcile.</summary>
+    public ReplicaJobReset? Reset { get; init; }
+
     /// <summary>Whether writes to the source or target shard were recently throttled for lack of memory.</summary>
     public bool IsThrottled { get; init; }
 
@@ -77,6 +80,11 @@ public sealed record MoveSlots(
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
+        if (Reset is not null && Method == SlotMoveMethod.SetSlot)
+        {
+            return await Reset.ExecuteAsync(Target.Server, context, cancellationToken);
+        }
+
         if (Search is not null)
         {
             var (harmless, outcome) = await Search.NarrowAsync(this with { Search = null }, context, cancellationToken);

@@ -29,6 +29,12 @@ public static class SlotJobCommands
     public static RedisCommand<string> StartRedisTask(SlotSet slots) =>
         new(Replies.Text, ["CLUSTER", "MIGRATION", "IMPORT", .. RangeBounds(slots)]);
 
+    /// <summary>
+    /// Starts the import of a slot and cancels it at once, so that replicas remember it as the last task (Redis 8.4).
+    /// </summary>
+    public static IReadOnlyList<RedisCommand> ReplaceLastRedisTask(int slot) =>
+        [StartRedisTask(SlotSet.Of(slot)), new("CLUSTER", "MIGRATION", "CANCEL", "ALL")];
+
     static IEnumerable<RedisArgument> RangeBounds(SlotSet slots)
     {
         ArgumentOutOfRangeException.ThrowIfZero(slots.Count, nameof(slots));

@@ -40,6 +40,13 @@ public sealed class PausedTargetTests(KubernetesFixture kubernetes) : EndToEndTe
 
         await cluster.WaitUntilShapedAsync(2, 0, OneAtATime.ScalesWithin);
         await dataset.AssertThereAsync();
+
+        // A replica would delete keys that arrive one by one in the slots of the last job, if that has failed.
+        await using var owner = await ConnectAsync(cluster, "orders-1-0");
+        var last = (await owner.ExecuteAsync(SlotJobCommands.RedisTasks))[0];
+        var moved = (await owner.ExecuteAsync(ClusterCommands.Nodes)).Myself!.Slots;
+        Assert.Equal(imports == 1, last.State == SlotMoveJobState.Done);
+        Assert.Equal(imports == 1, last.Slots.Overlaps(moved));
     }
 
     static Task<RedisConnection> ConnectAsync(TestCluster cluster, string pod) => RedisConnection.ConnectAsync(
