@@ -113,6 +113,7 @@ public sealed class PartUploadTests
         var buffers = new PartBuffers(Budget * Size);
         var used = new ConcurrentDictionary<byte[], bool>();
         using var together = new Barrier(uploads);
+        using var sending = new Barrier(uploads);
 
         await Workers.RunAsync([.. Enumerable.Range(1, uploads)], uploads, Upload, default);
 
@@ -136,6 +137,9 @@ public sealed class PartUploadTests
         string Send(int index, ArraySegment<byte> part, CancellationToken token)
         {
             used[part.Array!] = true;
+
+            // Otherwise an upload that starts late could reuse the buffer of one that has finished.
+            Assert.True(index > 0 || sending.SignalAndWait(Patience, token));
             token.WaitHandle.WaitOne(index % 5);
             return Convert.ToHexString(part);
         }
