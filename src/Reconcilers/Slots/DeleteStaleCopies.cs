@@ -11,7 +11,8 @@ namespace Slotwise.Reconcilers.Slots;
 /// </summary>
 /// <remarks>
 /// The replication IDs prove that the copies are outdated, so this is no guess (law 10). The former master still writes
-/// the history from which its replica branched off, so it has the current state of every key in its slots.
+/// the history from which its replica branched off, so it has the current state of every key in its slots. A
+/// server without slots was not elected, but has only stopped replicating, and may hold writes of its own.
 /// </remarks>
 public static class DeleteStaleCopies
 {
@@ -21,7 +22,7 @@ public static class DeleteStaleCopies
     /// <summary>Returns the step for a master with stray keys; null if none of them is known to be outdated.</summary>
     public static DeleteStaleKeys? FindStep(ClusterView view, NodeId holderId) => (
         from holder in view.Masters
-        where holder.Id == holderId && holder.Server.Info.FormerReplicationId is not null
+        where holder.Id == holderId && holder.Server is { Slots.IsEmpty: false, Info.FormerReplicationId: not null }
         from owner in view.MembersOf(holder.Shard)
         where owner.Server.IsMaster && owner.Server.Info.ReplicationId == holder.Server.Info.FormerReplicationId
         let slots = view.Observation.StrayKeys[holderId].Intersect(owner.Server.Slots)
