@@ -28,6 +28,12 @@ public sealed class ModuleStartTests
     public Task A_replica_keeps_a_module_while_its_master_may_have_keys(string shell, string product, string version) =>
         RunAloneAsync(() => RestartReplicaAsync(shell, product, version));
 
+    [Theory]
+    [InlineData("busybox", "redis", "7.0")]
+    [InlineData("dash", "valkey", "9")]
+    public Task A_pod_is_not_ready_until_its_script_denies_a_module(string shell, string product, string version) =>
+        RunAloneAsync(() => DelayDenialAsync(shell, product, version));
+
     static async Task RunAloneAsync(Func<Task> test)
     {
         await Loopback.WaitAsync();
@@ -114,6 +120,36 @@ public sealed class ModuleStartTests
             await cluster.SettledAsync();
             return PodModules.Read(await pod.AskAsync(ServerCommands.ConfigGet(MissingPrograms.Directive))).Loaded;
         }
+    }
+
+    static async Task DelayDenialAsync(string shell, string product, string version)
+    {
+        // The server loads for 5 s, which is the time to suspend the script's job, as a busy host would.
+        await using var cluster = await ScriptedCluster.FormAsync(
+            shell, product, version, shards: 1, replicas: 0, ("save", "3600 1"), ("enable-debug-command", "yes"),
+            ("key-load-delay", "2000"), ("loading-process-events-interval-bytes", "1024"));
+        var pod = cluster[0, 0];
+        await CompileAsync(Path.Combine(pod.Data, Tally));
+        await pod.AskAsync("DEBUG", "POPULATE", 2500);
+        await pod.AskAsync("SAVE");
+        await pod.KillAsync();
+        pod.Modules = $"/data/{Tally}";
+        await pod.StartAsync();
+        await Eventually.HoldsAsync("the server loads", async () =>
+            (await pod.AskAsync(ServerCommands.Info("persistence"))).IsLoading ? null : pod.ReadLog());
+        await pod.SignalJobsAsync("STOP");
+        await Eventually.HoldsAsync("the server serves", async () =>
+            (await pod.AskAsync("GET", "a")).IsError ? pod.ReadLog() : null);
+
+        var (code, output) = await pod.RunAsync(ConfigMaps.ProbeScript, "readiness");
+        Assert.Equal(1, code);
+        Assert.Contains("deny the commands of a module", output);
+
+        await pod.SignalJobsAsync("CONT");
+        await Eventually.HoldsAsync("the pod is ready", async () =>
+            await pod.RunAsync(ConfigMaps.ProbeScript, "readiness") is (not 0, var problem) ? problem : null);
+        var denial = await Assert.ThrowsAsync<RedisServerException>(() => pod.AskAsync("TALLY.ADD", "a"));
+        Assert.StartsWith("NOPERM", denial.Message);
     }
 
     /// <summary>Both the script and the operator close the module, and nothing else.</summary>

@@ -154,6 +154,9 @@ sealed class ScriptedPod : IAsyncDisposable
         await kill.WaitForExitAsync();
     }
 
+    /// <summary>Sends a signal to the background jobs that the start script has left to the server.</summary>
+    public async Task SignalJobsAsync(string signal) => await DoAsync("pkill", $"-{signal}", "-P", await InnerAsync());
+
     /// <summary>Waits until the first process of the container is that of a program.</summary>
     public Task RunsAsync(string program) => Eventually.HoldsAsync($"{program} runs in {Name}", async () =>
         await InnerAsync() is { Length: > 0 } inner && await File.ReadAllTextAsync($"/proc/{inner}/comm") == $"{program}\n" ? null : "it does not");

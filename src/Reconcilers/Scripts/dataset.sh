@@ -546,6 +546,7 @@ close_modules() (
 # Closes the modules for the user default once the server has read its files. A server replays transactions as that
 # user, and skips the commands that it may not call (redis #14545). A master takes no write in its first two seconds.
 close_default_user() {
+    trap 'rm -f "$run/closing"' EXIT
     until query_own 'INFO persistence' | grep -q '^loading:0' \
         && [ "$(query_own "ACL SETUSER default $closed_commands$closed_marks")" = OK ]; do
         kill -0 $$ || return 0
@@ -567,6 +568,7 @@ prepare_modules() {
     if [ -n "$closed_marks" ]; then
         close_modules > "$run/closed.acl"
         echo "aclfile $run/closed.acl" >> "$run/modules.conf"
+        : > "$run/closing"
         (exec 9<&- > /dev/null 2>&1 && close_default_user) &
     fi
     { cat "$modules" > "$data/modules.new" && mv "$data/modules.new" "$data/modules"; } 2> /dev/null || true

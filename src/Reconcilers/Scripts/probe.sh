@@ -166,6 +166,9 @@ is_ready() {
             return 1
             ;;
     esac
+    # The operator may have granted the commands meanwhile. It must see the denial before the cluster becomes Ready.
+    problem="its start script has yet to deny the commands of a module that is being added or removed"
+    [ ! -e "$run/closing" ] || return 1
     has_joined || { awaited=slots && return 1; }
 }
 

@@ -53,8 +53,8 @@ fi
 # when the gate decided something.
 mkdir -p "$run"
 
-# The notes of probe.sh about the last process: since when it was the master, and the kubelet's last answer.
-rm -f "$run/master-since" "$run/readiness"
+# These files of probe.sh describe the last process.
+rm -f "$run/master-since" "$run/readiness" "$run/closing"
 
 # The readiness probe removes it when this process has joined the cluster.
 : > "$run/joining"
