@@ -14,7 +14,9 @@ static partial class CommandHints
     public static string AddContext(string message) => AddContext(message, GivenOptions);
 
     public static string AddContext(string message, IReadOnlyList<string> options) =>
-        Scope().Replace(message, scope => string.Join(' ', [scope.Value, .. options.Select(Quote)]));
+        Scope().Replace(message, scope => scope.Groups["key"].Success
+            ? scope.Value
+            : string.Join(' ', [scope.Value, .. options.Select(Quote)]));
 
     static string Quote(string word) => word.All(one => char.IsAsciiLetterOrDigit(one) || "-_./:=@".Contains(one))
         ? word
@@ -22,12 +24,13 @@ static partial class CommandHints
 
     /// <summary>
     /// Matches the part of a command that the options follow: its namespace option, or the start of a kubectl command
-    /// that changes a cluster-scoped object.
+    /// that changes a cluster-scoped object. The group <c>key</c> skips the quoted key name in a Redis command.
     /// </summary>
     [GeneratedRegex(
         """
         (?<=\b(kubectl|slotwise)\s.*\s) (-n\s+[a-z0-9-]+ | -A\b | --all-namespaces)
         | \bkubectl\s+(apply(?=\s+-f) | taint\s+nodes | annotate\s+storageclass)
+        | \s--\s[A-Z0-9\s]+(?<key>'[^']*')
         """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.Singleline | RegexOptions.ExplicitCapture)]
     private static partial Regex Scope();

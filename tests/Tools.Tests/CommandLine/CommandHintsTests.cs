@@ -43,6 +43,7 @@ public sealed class CommandHintsTests
     [InlineData("see slotwise status a -n\n  shop^")]
     [InlineData("apply config/crd first (kubectl apply^ -f config/crd)")]
     [InlineData("run kubectl taint nodes^ one node.kubernetes.io/out-of-service=nodeshutdown:NoExecute")]
+    [InlineData("slotwise cli a -n shop^ -- HSCAN 'job:ls -A -n 5' 0 COUNT 100, or slotwise top a -n shop^")]
     [InlineData("redis-cli -n 1 is not supported")]
     public void The_options_are_quoted_and_added_once_to_each_command(string template)
     {
