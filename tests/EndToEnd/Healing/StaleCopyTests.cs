@@ -5,6 +5,9 @@ namespace Slotwise.EndToEnd.Healing;
 
 public sealed class StaleCopyTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
+    /// <summary>The operator needs many pipelines to delete this many copies.</summary>
+    const int Copies = 50_000;
+
     /// <summary>Redis 8.8 does not report in which slots the promoted replica has copies.</summary>
     [Theory]
     [InlineData("redis:7.0")]
@@ -35,21 +38,26 @@ public sealed class StaleCopyTests(KubernetesFixture kubernetes) : EndToEndTest(
         await cluster.WaitForConditionAsync("Reconciling", "Paused");
         await SendAsync(target, $"CLUSTER SETSLOT {slot} IMPORTING {source.Id}");
         await SendAsync(source, $"CLUSTER SETSLOT {slot} MIGRATING {target.Id}");
+        var copies = Enumerable.Range(0, Copies).Select(number => $"ASKING\nSET {{cart}}:{number} old\n");
+        await cluster.CliAsync(["-h", target.Ip, "--pipe"], string.Concat(copies));
         await SendAsync(target, "ASKING", "SET {cart}:kept old", "ASKING", "SET {cart}:deleted old", "WAIT 1 5000");
         await Kubernetes.LocalkubeAsync(["cut", cluster.PodOf(target), "-n", ns.Name, .. peers]);
         await SendAsync(target, $"CLUSTER SETSLOT {slot} NODE {target.Id}", "SET {cart}:kept new", "DEL {cart}:deleted");
+
+        // A server that an earlier release has started does not let the operator delete keys.
+        await SendAsync(successor, "ACL SETUSER slotwise-operator -unlink");
         await cluster.ChangeAsync("\"paused\": false");
         await EventuallyAsync("the replica is elected", async () =>
             (await cluster.AskAsync(successor.Ip, "ROLE")).StartsWith("master", StringComparison.Ordinal) ? null : "no");
         await Kubernetes.LocalkubeAsync(["mend", cluster.PodOf(target), "-n", ns.Name]);
 
         await EventuallyAsync("the deletion is reported", async () =>
-            (await cluster.EventsAsync()).Any(line => line.StartsWith("StaleKeysDeleted: deleted 2 keys", StringComparison.Ordinal))
+            (await cluster.EventsAsync()).Any(line => line.StartsWith("StaleKeysDeleted:", StringComparison.Ordinal))
                 ? null
                 : string.Join('\n', (await cluster.ConditionsAsync()).Values));
         await cluster.WaitUntilShapedAsync(3, 1, Patience);
         Assert.Equal("new", (await cluster.AskAsync(source.Ip, "-c", "GET", "{cart}:kept")).Trim());
-        Assert.Equal(101, await cluster.CountKeysAsync());
+        Assert.Equal(101 + Copies, await cluster.CountKeysAsync());
 
         async Task SendAsync(ClusterNode server, params string[] commands)
         {

@@ -107,10 +107,31 @@ public sealed class StaleCopyTests
         Assert.Contains(world.Servers, server => server.View.Keys.TryGet(Key(0), out _));
     }
 
-    /// <summary>The partition has ended, and the operator has not run since it began.</summary>
-    static (ClusterCase World, ServerProcess Former, ServerProcess Successor) Partitioned()
+    /// <summary>Redis 8.8 does not report the slots of such keys, so they first look like copies.</summary>
+    [Theory]
+    [InlineData("redis:7.0")]
+    [InlineData("redis:8.8")]
+    public void A_key_of_another_shard_is_kept_and_reported(string image)
     {
-        var world = ClusterCase.Formed();
+        var (world, _, successor) = Partitioned(image);
+        var owner = world.Master(2);
+        var slot = owner.View.Slots.First();
+        var stray = world.NewKey(slot);
+        world.Tell(successor, "CLUSTER", "SETSLOT", slot, "IMPORTING", owner.View.Id);
+        world.Write(successor, stray);
+        world.Tell(successor, "CLUSTER", "SETSLOT", slot, "STABLE");
+
+        world.Run(60);
+
+        Assert.True(successor.View.Keys.TryGet(stray, out _));
+        Assert.False(successor.View.Keys.TryGet(Key(0), out _));
+        Assert.Equal(("False", "StrayKeys"), (world.Condition("Ready").Status, world.Condition("Stalled").Reason));
+    }
+
+    /// <summary>The partition has ended, and the operator has not run since it began.</summary>
+    static (ClusterCase World, ServerProcess Former, ServerProcess Successor) Partitioned(string? image = null)
+    {
+        var world = ClusterCase.Formed(change: spec => spec with { Image = image ?? spec.Image });
         var (source, former, successor) = (world.Master(0), world.Master(1), world.Replica(1));
         world.Tell(former, "CLUSTER", "SETSLOT", Slot, "IMPORTING", source.View.Id);
         world.Ask(
