@@ -67,7 +67,9 @@ public sealed class TenantTests(KubernetesFixture kubernetes) : CapacityTest(kub
         Assert.Single(Regex.Matches(findings, "slot 16000 has a key of|large string .* in slot 16000"));
     }
 
+    /// <summary>The operator pauses for 100 times as long as a measurement took, so a busy host delays it.</summary>
     [Theory]
+    [Trait("Needs", "Processors")]
     [InlineData("busy-valkey", Valkey)]
     [InlineData("busy-redis", "redis:8.8", Traits = ["Suite", "Matrix"])]
     public async Task Busy_tenants_are_spread_and_measuring_them_is_cheap(string name, string image)

@@ -76,6 +76,9 @@ public sealed class StandbyTests(KubernetesFixture kubernetes) : FollowTest(kube
         await copy.WaitForConditionAsync("Fenced", "Fenced");
 
         Assert.True((bool)(await BackupTest.BackUpAsync(source, "fenced"))["consistent"]!);
+
+        // The condition may have described the time before the scaling, after which the follower copies again.
+        await copy.WaitForConditionAsync("Following", "Streaming");
         await SwitchOverAsync(copy, writer, () => SlotwiseAsync(copy, "promote"));
 
         await source.WaitForConditionAsync("ReadOnly", "HandedOver");

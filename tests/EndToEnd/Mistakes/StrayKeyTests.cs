@@ -30,7 +30,7 @@ public sealed class StrayKeyTests(KubernetesFixture kubernetes) : EndToEndTest(k
         await cluster.WaitForConditionAsync("Ready", "StrayKeys", cluster.PodOf(successor));
 
         var marks = image == "redis:7.0" ? Mark(slot) : string.Concat(Enumerable.Range(0, 16384).Select(Mark));
-        await WhilePausedAsync(() => cluster.CliAsync(["-h", successor.Ip], marks));
+        await WhilePausedAsync(() => cluster.CliAsync(["-h", successor.Ip, "--pipe"], marks));
         await Eventually.SeenAsync("clients see the key", Patience, async () =>
             (await cluster.AskAsync(owner.Ip, "-c", "GET", "stray")).Trim() == "found" ? null : "they do not");
         await cluster.WaitUntilShapedAsync(2, 1, Patience);
