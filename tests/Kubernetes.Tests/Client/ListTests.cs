@@ -9,6 +9,9 @@ using Slotwise.Testing;
 
 namespace Slotwise.Kubernetes.Tests.Client;
 
+/// <summary>These tests run alone, because one of them measures the heap of the whole process.</summary>
+[Collection(nameof(ListTests))]
+[CollectionDefinition(nameof(ListTests), DisableParallelization = true)]
 public sealed class ListTests
 {
     static readonly CancellationToken None = CancellationToken.None;
