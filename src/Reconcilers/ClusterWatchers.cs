@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Logging;
 using Slotwise.Kubernetes.Events;
 using Slotwise.Reconcilers.Failover;
@@ -9,12 +10,18 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers;
 
-/// <summary>The list of background watchers. It forwards each call to all of them, in the order of the list.</summary>
+/// <summary>
+/// The list of background watchers. It forwards each call to all of them, in the order of the list. A watcher's
+/// exception is reported, and stops neither the other watchers nor the reconcile, which may have a master to replace.
+/// </summary>
 public sealed class ClusterWatchers : IClusterWatcher
 {
     readonly IReadOnlyList<IClusterWatcher> _all;
+    readonly WatcherFaultHandler _onFault;
 
-    public ClusterWatchers(IReadOnlyList<IClusterWatcher> watchers) => _all = watchers;
+    /// <param name="onFault">Null to let exceptions fail the reconcile.</param>
+    public ClusterWatchers(IReadOnlyList<IClusterWatcher> watchers, WatcherFaultHandler? onFault = null) =>
+        (_all, _onFault) = (watchers, onFault ?? ((_, _, fault) => ExceptionDispatchInfo.Throw(fault)));
 
     /// <summary>Creates the operator's watchers. A new watcher is registered here, and nowhere else.</summary>
     public ClusterWatchers(
@@ -24,29 +31,46 @@ public sealed class ClusterWatchers : IClusterWatcher
         IPasswordSource passwords,
         IEventRecorder events,
         TimeProvider time,
-        ILogger logger) => _all =
-    [
-        new FenceWatch(new(caches, kubernetes, redis, passwords, events, time, logger)),
-        new MemoryGuard(redis, time, RequestReconcile),
-        new SuccessorWatch(),
-        new Heartbeats(redis, time, RequestReconcile),
-    ];
+        ILogger logger)
+    {
+        _onFault = new WatcherFaults(caches.Clusters.Get, events, time, logger).Report;
+        _all =
+        [
+            new FenceWatch(new(caches, kubernetes, redis, passwords, events, time, logger), _onFault),
+            new MemoryGuard(redis, time, RequestReconcile, _onFault),
+            new ClosedBusLinks(),
+            new SuccessorWatch(),
+            new Heartbeats(redis, time, RequestReconcile, _onFault),
+        ];
+    }
 
     /// <summary>Raised when a watcher has found something that a reconcile of the cluster must handle.</summary>
     public event Action<NamespacedName>? ReconcileRequested;
 
-    public void BeforeReconcile(NamespacedName key) => ForEach(watcher => watcher.BeforeReconcile(key));
+    public void BeforeReconcile(NamespacedName key) => ForEach(key, watcher => watcher.BeforeReconcile(key));
 
-    public ClusterObservation AddFindings(ClusterObservation observation) =>
-        _all.Aggregate(observation, (found, watcher) => watcher.AddFindings(found));
+    public ClusterObservation AddFindings(ClusterObservation observation)
+    {
+        ForEach(observation.Key, watcher => observation = watcher.AddFindings(observation));
+        return observation;
+    }
 
-    public void BeforePlan(ClusterView view) => ForEach(watcher => watcher.BeforePlan(view));
+    public void BeforePlan(ClusterView view) => ForEach(view.Observation.Key, watcher => watcher.BeforePlan(view));
 
     public async Task BeforeStepsAsync(ClusterView view, IReadOnlyList<IStep> steps, StepContext context)
     {
         foreach (var watcher in _all)
         {
-            await watcher.BeforeStepsAsync(view, steps, context);
+            try
+            {
+                await watcher.BeforeStepsAsync(view, steps, context);
+            }
+#pragma warning disable CA1031 // no fault of a watcher may keep the steps from running
+            catch (Exception e)
+#pragma warning restore CA1031
+            {
+                _onFault(view.Observation.Key, watcher, e);
+            }
         }
     }
 
@@ -63,9 +87,10 @@ public sealed class ClusterWatchers : IClusterWatcher
         return isPrepared;
     }
 
-    public void AfterReconcile(ClusterView view) => ForEach(watcher => watcher.AfterReconcile(view));
+    public void AfterReconcile(ClusterView view) =>
+        ForEach(view.Observation.Key, watcher => watcher.AfterReconcile(view));
 
-    public void Forget(NamespacedName key) => ForEach(watcher => watcher.Forget(key));
+    public void Forget(NamespacedName key) => ForEach(key, watcher => watcher.Forget(key));
 
     public Func<CancellationToken, Task> WithBackgroundLoop(Func<CancellationToken, Task> work) =>
         _all.Aggregate(work, (inner, watcher) => watcher.WithBackgroundLoop(inner));
@@ -74,11 +99,20 @@ public sealed class ClusterWatchers : IClusterWatcher
 
     void RequestReconcile(NamespacedName key) => ReconcileRequested?.Invoke(key);
 
-    void ForEach(Action<IClusterWatcher> call)
+    void ForEach(NamespacedName key, Action<IClusterWatcher> call)
     {
         foreach (var watcher in _all)
         {
-            call(watcher);
+            try
+            {
+                call(watcher);
+            }
+#pragma warning disable CA1031 // no fault of a watcher may keep a reconcile from planning
+            catch (Exception e)
+#pragma warning restore CA1031
+            {
+                _onFault(key, watcher, e);
+            }
         }
     }
 }

@@ -42,6 +42,7 @@ sealed record ClusterSeries(
         ("stranded_pipeline", Intervention.StrandedPipeline),
         ("replica_buffer", Intervention.ReplicaBuffer),
         ("socket_buffers", Intervention.SocketBuffers),
+        ("bus_buffer", Intervention.BusBuffer),
     ];
 
     public static IReadOnlyList<ClusterSeries> All { get; } =

@@ -155,6 +155,7 @@ public sealed class ConfigState
             && !_view.Spec.Config.Keys.Any(own => own.Equals(name, StringComparison.OrdinalIgnoreCase)
                 || own.Equals(MemoryDefaults.ClientsDirective, StringComparison.OrdinalIgnoreCase)),
         _ when MemoryDefaults.Names.Contains(name) => !IsSetInSpec(name),
+        RedisConfig.StopWritesOnSaveError when Wanted.ContainsKey(name) => !IsSetInSpec(name),
         _ => ComesWithVolumes(name),
     };
 
@@ -248,7 +249,8 @@ public sealed class ConfigState
     /// and volume. The first such pod is the canary. If running servers got it, masters would fork to write a file that
     /// is deleted with the pod.
     /// </summary>
-    bool ComesWithVolumes(string name) => name is "appendonly" or "rdb-del-sync-files"
+    bool ComesWithVolumes(string name) =>
+        (name is "appendonly" or "rdb-del-sync-files" || (name == "save" && RedisConfig.SavesDumps(_view.Spec)))
         && _view is { Spec.Storage: not null, LacksVolumes: true }
         && !IsSetInSpec(name);
 

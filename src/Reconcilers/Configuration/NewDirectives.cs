@@ -32,9 +32,14 @@ public sealed class NewDirectives
     {
         _view = view;
         _config = ConfigState.Of(view);
+
+        // The operator's own limit for the cluster bus follows from maxmemory, and so waits with it.
+        var unsafeLimits = MemoryLimit.Postponed(view);
+        var delaysBus = unsafeLimits.Count > 0 && _config.NeedsNoCanary(BusBuffers.Directive);
         _postponed =
         [
-            .. MemoryLimit.Postponed(view),
+            .. unsafeLimits,
+            .. delaysBus ? [BusBuffers.Directive] : Array.Empty<string>(),
             .. AnnounceServers.AreHostnamesAwaited(view) ? [RedisConfig.EndpointType] : Array.Empty<string>(),
         ];
         foreach (var (name, value) in _config.LiveValues)

@@ -8,7 +8,8 @@ namespace Slotwise.Reconcilers.Failover;
 /// closes no connections, and Kubernetes takes most of a minute to report it.
 /// </summary>
 /// <param name="onMissed">Called with the cluster whose master did not answer.</param>
-public sealed class Heartbeats(IRedisServers redis, TimeProvider time, Action<NamespacedName> onMissed)
+public sealed class Heartbeats(
+    IRedisServers redis, TimeProvider time, Action<NamespacedName> onMissed, WatcherFaultHandler onFault)
     : IClusterWatcher
 {
     /// <summary>The total ping rate across all clusters, which limits CPU use in a large fleet.</summary>
@@ -52,6 +53,13 @@ public sealed class Heartbeats(IRedisServers redis, TimeProvider time, Action<Na
         }
         catch (RedisException)
         {
+            onMissed(key);
+        }
+#pragma warning disable CA1031 // nobody awaits a ping, so whatever it throws has to be reported here
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            onFault(key, this, e);
             onMissed(key);
         }
     }

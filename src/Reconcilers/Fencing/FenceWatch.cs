@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Fencing;
 /// Maintains the fences (min-replicas-to-write) of all clusters with nodeLoss: Fast, and is idle if there are none. It
 /// runs beside the reconciles, which can take seconds and run only once a minute on a settled cluster.
 /// </summary>
-public sealed class FenceWatch(FenceDependencies services) : IClusterWatcher
+public sealed class FenceWatch(FenceDependencies services, WatcherFaultHandler onFault) : IClusterWatcher
 {
     internal static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
@@ -94,14 +94,23 @@ public sealed class FenceWatch(FenceDependencies services) : IClusterWatcher
         await Task.Delay(Tick, services.Time);
     }
 
-    static void Advance(Watched watched, CancellationToken stopping)
+    void Advance(Watched watched, CancellationToken stopping)
     {
         var (cluster, fences) = watched;
-        var others = new PartitionRisk(
-            [.. fences.Values.Select(fence => fence.Probe(cluster))], cluster.Exited, cluster.Unused);
-        foreach (var (fence, shard) in fences.Values.Zip(others.Shards))
+        try
         {
-            fence.Act(new FenceSnapshot(shard, others, cluster), stopping);
+            var others = new PartitionRisk(
+                [.. fences.Values.Select(fence => fence.Probe(cluster))], cluster.Exited, cluster.Unused);
+            foreach (var (fence, shard) in fences.Values.Zip(others.Shards))
+            {
+                fence.Act(new FenceSnapshot(shard, others, cluster), stopping);
+            }
+        }
+#pragma warning disable CA1031 // all clusters share this loop, and the controller would stop with it
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            onFault(cluster.Observation.Key, this, e);
         }
     }
 

@@ -7,8 +7,7 @@ namespace Slotwise.Reconcilers.Memory;
 public sealed class FullSyncAttempts
 {
     static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(15);
-    static readonly TimeSpan LongestDelay = TimeSpan.FromMinutes(5);
-    static readonly TimeSpan RememberedFor = 3 * LongestDelay;
+    static readonly TimeSpan RememberedFor = TimeSpan.FromMinutes(15);
 
     /// <summary>The replication lag, in bytes, up to which a replica counts as caught up.</summary>
     const long CaughtUp = HandoverLimits.MaxPlannedLag;
@@ -32,6 +31,9 @@ public sealed class FullSyncAttempts
 
     /// <summary>The full sync that a replica is receiving or loading; null if there is none.</summary>
     public Attempt? Running => _isRunning ? _last : null;
+
+    /// <summary>The upper bound of <see cref="Delay"/>.</summary>
+    public TimeSpan LongestDelay { get; set; } = TimeSpan.MaxValue;
 
     /// <summary>How long the master waits before its next fork for a replica. The first retry has no delay.</summary>
     public TimeSpan Delay => _replicaFailures < 2
@@ -80,6 +82,9 @@ public sealed class FullSyncAttempts
         _caughtUp = _last is null ? caughtUp : Math.Min(_caughtUp, caughtUp);
         _isRunning = isSending || replicas.Any(replica => replica.Info.IsMasterSyncInProgress && !IsForkAwaited(info));
     }
+
+    /// <summary>Ends the backoff for a new pod, which may not have the fault of its predecessor.</summary>
+    public void RecordNewPod() => _replicaFailures = 0;
 
     /// <summary>Records that the memory guard has aborted a fork.</summary>
     /// <param name="isOfMaster">Whether the master had forked, so that the running full sync has failed.</param>

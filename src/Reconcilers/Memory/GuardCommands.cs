@@ -12,14 +12,18 @@ namespace Slotwise.Reconcilers.Memory;
 /// </remarks>
 sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCredentials login)
 {
-    static readonly RedisCommand<RedisInfo> Info =
-        ServerCommands.Info("server", "clients", "memory", "persistence", "stats", "replication", "keyspace");
+    static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info(
+        "server", "clients", "memory", "persistence", "stats", "replication", "keyspace", "module_list");
 
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> Settings = ServerCommands.ConfigGet(
+    [
         MemoryDefaults.ClientsDirective,
-        Defragmentation.Directive,
+        BusBuffers.Directive,
+        FullSyncBlock.DelayDirective,
+        .. Defragmentation.Directives,
         VolumeReport.Directive,
-        SocketReport.PeersDirective);
+        SocketReport.PeersDirective,
+    ]);
 
     static readonly RedisCommand<RedisInfo> PauseInfo = ServerCommands.Info("server", "clients", "commandstats");
 

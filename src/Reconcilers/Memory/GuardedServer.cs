@@ -8,10 +8,15 @@ namespace Slotwise.Reconcilers.Memory;
 /// <param name="KillsForks">Whether the pod's scripts can kill a fork on request.</param>
 sealed record GuardedServer(ServerReference Server, long? Limit, long? Volume, bool KillsForks)
 {
+    public bool IsTerminating { get; init; }
+
     public static GuardedServer Of(ClusterView view, PodObservation pod) => new(
         pod.Reference!,
         ForkHeadroom.LimitOf(pod),
         (long?)VolumeClaims.CapacityOf(view.Observation.ClaimOf(pod.Name))?.Amount,
         ScriptState.Of(view).Stored.Any(set =>
-            set.Scripts.SupportsKillFork && set.Number == PodTemplates.ScriptSetOf(pod.Pod.Metadata)));
+            set.Scripts.SupportsKillFork && set.Number == PodTemplates.ScriptSetOf(pod.Pod.Metadata)))
+    {
+        IsTerminating = pod.IsTerminating,
+    };
 }

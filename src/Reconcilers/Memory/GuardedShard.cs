@@ -22,6 +22,14 @@ sealed record GuardedShard(
     /// </summary>
     const long MinMemory = 8 << 20;
 
+    const int MaxSyncDelaySeconds = 300;
+
+    /// <summary>
+    /// The longest delay before a failed full sync is retried. The master keeps that setting if the operator dies, so
+    /// it takes only half of the time for which the preStop hook waits for a replica to get the last copy (law 22).
+    /// </summary>
+    public TimeSpan LongestSyncDelay { get; init; }
+
     /// <summary>Returns null unless the shard has a memory limit, a pending full sync or Valkey's pause bug.</summary>
     public static GuardedShard? Of(ClusterView view, int shard)
     {
@@ -44,13 +52,17 @@ sealed record GuardedShard(
         }
 
         var limits = (view.MasterOf(shard) ?? members.Concat(view.Members).FirstOrDefault())?.Server.Config;
+        var hookSeconds = view.Spec.TerminationGracePeriodSeconds - HandoverLimits.ReservedSeconds;
         return new GuardedShard(
             RedisConfig.IsAppendOnly(view.Spec),
             login,
             [.. pods.Select(pod => GuardedServer.Of(view, pod))],
             ReadBufferLimit(limits?.GetValueOrDefault(OutputBufferLimits.Directive)),
             awaitsReplica,
-            MemoryPolicy.Of(view));
+            MemoryPolicy.Of(view))
+        {
+            LongestSyncDelay = TimeSpan.FromSeconds(Math.Clamp(hookSeconds / 2, 0, MaxSyncDelaySeconds)),
+        };
     }
 
     /// <summary>

@@ -8,7 +8,8 @@ namespace Slotwise.Reconcilers.Memory;
 /// background, independently of reconciles, as writes can exhaust the headroom in less than a second.
 /// </summary>
 /// <param name="onChange">Called with a cluster's name when its memory report changes.</param>
-public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<NamespacedName> onChange)
+public sealed class MemoryGuard(
+    IRedisServers redis, TimeProvider time, Action<NamespacedName> onChange, WatcherFaultHandler onFault)
     : IClusterWatcher
 {
     /// <summary>The poll rate that all idle shards share, so that a large fleet costs little CPU.</summary>
@@ -57,7 +58,7 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
         }
     }
 
-    bool IsNeeded() => _clusters.Any(cluster => cluster.Shards.Values.Any(shard => shard.Guard.IsActive));
+    bool IsNeeded() => _clusters.Any(cluster => cluster.Shards.Values.Any(shard => shard.IsActive));
 
     /// <summary>Starts, updates and stops the loops of a cluster's shards.</summary>
     /// <remarks>A cluster's reconciles never overlap. A loop runs at once, so it starts outside the lock.</remarks>
@@ -73,25 +74,22 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
         {
             var shard = wanted.GetValueOrDefault(index);
             var running = cluster!.Shards.GetValueOrDefault(index);
-            running?.Guard.SetShard(shard);
+            running?.SetShard(shard);
             if (running is null && shard is not null)
             {
-                var guard = new ShardGuard(index, shard, redis, time, IdlePollInterval, () => onChange(key));
-                Replace(key, index, new Running(guard, guard.RunAsync()));
+                var guard = new ShardGuard(
+                    index, shard, redis, time, IdlePollInterval, () => onChange(key), e => onFault(key, this, e));
+                Replace(key, index, guard);
+                _ = guard.RunAsync();
             }
-            else if (running is not null && (shard is null || running.Loop.IsCompleted))
+            else if (running is not null && shard is null)
             {
-                // If the shard's polling loop has thrown, this reconcile fails, and the next one starts a new loop.
                 Replace(key, index, null);
-                if (running.Loop.Exception is { InnerException: { } fault })
-                {
-                    throw new InvalidOperationException($"the memory guard of shard {index} has failed", fault);
-                }
             }
         }
     }
 
-    void Replace(NamespacedName key, int index, Running? running)
+    void Replace(NamespacedName key, int index, ShardGuard? running)
     {
         Interlocked.Add(ref _shards, running is null ? -1 : 1);
         _clusters.Update(key, cluster =>
@@ -103,17 +101,15 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
 
     TimeSpan IdlePollInterval() => TimeSpan.FromSeconds(_shards / IdlePollsPerSecond);
 
-    sealed record Running(ShardGuard Guard, Task Loop);
-
     sealed class GuardedCluster
     {
         // These are the totals of the polling loops that have stopped.
         TimeSpan _paused;
         int _abortedForks;
 
-        public SortedDictionary<int, Running> Shards { get; } = [];
+        public SortedDictionary<int, ShardGuard> Shards { get; } = [];
 
-        public void Replace(int index, Running? running)
+        public void Replace(int index, ShardGuard? running)
         {
             if (running is not null)
             {
@@ -121,14 +117,14 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
             }
             else if (Shards.Remove(index, out var stopped))
             {
-                _paused += stopped.Guard.Paused;
-                _abortedForks += stopped.Guard.AbortedForks;
+                _paused += stopped.Paused;
+                _abortedForks += stopped.AbortedForks;
             }
         }
 
         public MemoryReport TakeReport()
         {
-            var guards = Shards.Values.Select(shard => shard.Guard).ToList();
+            var guards = Shards.Values.ToList();
             return new MemoryReport(
                 [.. guards.Select(guard => guard.Throttling).OfType<ThrottledShard>()],
                 guards.Aggregate(_paused, (sum, guard) => sum + guard.Paused),

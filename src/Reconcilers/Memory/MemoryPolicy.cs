@@ -16,19 +16,34 @@ public sealed record MemoryPolicy(long MaxMemory, IReadOnlyCollection<string> Us
     /// </summary>
     const double MinEvictable = 0.25;
 
+    /// <summary>How many other servers each server has links to.</summary>
+    public int Peers { get; init; }
+
+    /// <summary>The bytes above which a published message disconnects its subscribers.</summary>
+    public long LargestMessage { get; init; }
+
+    /// <summary>The repl-diskless-sync-delay in redis.conf.</summary>
+    public TimeSpan SyncDelay { get; init; }
+
     public static MemoryPolicy Of(ClusterView view) => view.GetOrCompute(nameof(MemoryPolicy), view =>
     {
         var file = RedisConfig.Parse(view.ConfigMap?.Data?.GetValueOrDefault(ConfigMaps.RedisConfKey) ?? "");
         return new MemoryPolicy(
             DirectiveValues.ParseBytes(file.GetValueOrDefault(Directive, "")) ?? 0,
-            [.. view.Spec.Config.Keys.Select(name => name.ToLowerInvariant())]);
+            [.. view.Spec.Config.Keys.Select(name => name.ToLowerInvariant())])
+        {
+            Peers = Math.Max(BusBuffers.CountPeers(view.Spec), view.Observation.Pods.Count - 1),
+            LargestMessage = BusBuffers.LargestMessage(view.Spec),
+            SyncDelay = TimeSpan.FromSeconds(
+                int.TryParse(file.GetValueOrDefault(FullSyncBlock.DelayDirective), out var seconds) ? seconds : 0),
+        };
     });
 
     /// <summary>Whether the guard overrides a directive on a server, so that a reconcile must not reset it.</summary>
     /// <param name="value">The directive's value according to the spec.</param>
     public static bool Overrides(ClusterView view, Member member, string name, string value) => name switch
     {
-        MemoryDefaults.ClientsDirective =>
+        MemoryDefaults.ClientsDirective or BusBuffers.Directive =>
             ForkHeadroom.LimitOf(member.Pod) is not null && !Of(view).UserDirectives.Contains(name),
         SocketReport.PeersDirective => SocketReport.IsIn(member.Server.Config),
 

@@ -16,6 +16,8 @@ sealed class PolledServer(string pod, Interventions interventions)
 
     public GuardCommands Commands { get; set; } = null!;
 
+    public bool IsTerminating { get; set; }
+
     /// <summary>The poll that is in flight, or whose result has not been consumed yet.</summary>
     public Task<PollResult?>? PendingPoll { get; set; }
 

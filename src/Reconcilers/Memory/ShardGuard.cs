@@ -9,8 +9,15 @@ namespace Slotwise.Reconcilers.Memory;
 /// <param name="first">The shard's initial state, from the last reconcile.</param>
 /// <param name="idleInterval">The shortest poll interval while writes pose no risk.</param>
 /// <param name="onChange">Called when there is something new to report.</param>
+/// <param name="onFault">Called with an unexpected exception, after which the loop starts afresh.</param>
 sealed class ShardGuard(
-    int index, GuardedShard first, IRedisServers redis, TimeProvider time, Func<TimeSpan> idleInterval, Action onChange)
+    int index,
+    GuardedShard first,
+    IRedisServers redis,
+    TimeProvider time,
+    Func<TimeSpan> idleInterval,
+    Action onChange,
+    Action<Exception> onFault)
 {
     /// <summary>
     /// How long throttling stays reported, so that frequent AOF forks do not make the condition flap.
@@ -33,13 +40,15 @@ sealed class ShardGuard(
 
     static readonly TimeSpan ReplicaPollTimeout = TimeSpan.FromMilliseconds(20);
 
+    static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(1);
+
     readonly long _started = time.GetTimestamp();
-    readonly WriteThrottle _throttle = new();
-    readonly ShardPressure _pressure = new();
     readonly PollSchedule _schedule = new(idleInterval);
     readonly SortedDictionary<string, PolledServer> _servers = new(StringComparer.Ordinal);
     volatile GuardedShard? _shard = first;
     volatile TaskCompletionSource _wakeUp = new();
+    WriteThrottle _throttle = new();
+    ShardPressure _pressure = new();
     PolledServer? _master;
     TimeSpan _pausedUntil;
     TimeSpan _reportedAt;
@@ -77,7 +86,30 @@ sealed class ShardGuard(
         }
     }
 
+    /// <summary>Guards the shard until it is set to null. Never throws.</summary>
     public async Task RunAsync()
+    {
+        while (_shard is not null)
+        {
+            try
+            {
+                await PollUntilStoppedAsync();
+            }
+#pragma warning disable CA1031 // nobody awaits this loop, and the shard must not stay unguarded
+            catch (Exception e)
+#pragma warning restore CA1031
+            {
+                onFault(e);
+
+                // What the guard has derived so far may be the cause, so it measures everything again.
+                (_throttle, _pressure, _master) = (new(), new(), null);
+                _servers.Clear();
+                await Task.Delay(RestartDelay, time);
+            }
+        }
+    }
+
+    async Task PollUntilStoppedAsync()
     {
         while (_shard is { } shard)
         {
@@ -126,6 +158,8 @@ sealed class ShardGuard(
             return null;
         }
 
+        // A terminating master may have the last copy, and too little time left to wait.
+        _throttle.FullSyncs.LongestDelay = master.IsTerminating ? TimeSpan.Zero : shard.LongestSyncDelay;
         var reading = await (_throttle.OpenFraction < 1 ? ThrottleAsync(master) : master.Commands.PollAsync());
         master.Add(new(Now, reading, MasterOffset: 0));
         if (!reading.Info.IsMaster)
@@ -187,10 +221,16 @@ sealed class ShardGuard(
         var gone = _servers.Keys.Except(shard.Servers.Select(one => one.Server.PodUid)).ToList();
         gone.ForEach(uid => _servers.Remove(uid));
         _master = _master is not null && _servers.ContainsValue(_master) ? _master : null;
-        foreach (var (server, limit, volume, killsForks) in shard.Servers)
+        foreach (var guarded in shard.Servers)
         {
-            var polled = _servers.GetValueOrDefault(server.PodUid) ?? new PolledServer(server.Pod, Interventions);
-            _servers[server.PodUid] = polled;
+            var (server, limit, volume, killsForks) = guarded;
+            if (!_servers.TryGetValue(server.PodUid, out var polled))
+            {
+                _servers[server.PodUid] = polled = new PolledServer(server.Pod, Interventions);
+                _throttle.FullSyncs.RecordNewPod();
+            }
+
+            polled.IsTerminating = guarded.IsTerminating;
             polled.Commands = new GuardCommands(redis, server, shard.Login);
             polled.Tracker.Limit = limit;
             polled.Tracker.IsAofEnabled = shard.IsAofEnabled;
@@ -312,20 +352,22 @@ sealed class ShardGuard(
     }
 
     /// <summary>
-    /// Raises the master's repl-diskless-sync-delay, as a backoff after failed full syncs. A reconcile resets the
-    /// directive once this guard no longer reports the delay.
+    /// Raises the master's repl-diskless-sync-delay as a backoff after failed full syncs, and resets it afterwards. On
+    /// a server that this guard no longer sees as the master, a reconcile resets it once no delay is reported.
     /// </summary>
     async Task DelayFullSyncsAsync(GuardedShard shard, PolledServer master)
     {
         var delay = shard.AwaitsReplica ? _throttle.FullSyncs.Delay : TimeSpan.Zero;
-        if (delay > _delay)
+        if (delay == _delay && (delay > TimeSpan.Zero) == (Throttling?.Cause == ThrottleCause.CopiesDelayed))
         {
-            Report(GuardMessages.ForDelayed(index, master.Tracker, delay));
-            await master.Commands.DelayFullSyncsAsync(delay);
+            return;
         }
-        else if (delay == TimeSpan.Zero && Throttling?.Cause == ThrottleCause.CopiesDelayed)
+
+        // Report first, so that a reconcile does not undo the new value.
+        Report(delay > TimeSpan.Zero ? GuardMessages.ForDelayed(index, master.Tracker, delay) : null);
+        if (master.Tracker.Settings.GetValueOrDefault(FullSyncBlock.DelayDirective) != FullSyncBlock.InfiniteDelay)
         {
-            Report(null);
+            await master.Commands.DelayFullSyncsAsync(delay > shard.Policy.SyncDelay ? delay : shard.Policy.SyncDelay);
         }
 
         _delay = delay;

@@ -52,19 +52,26 @@ public sealed class ShardPressure
     {
         var now = master.AnsweredAt!.Value;
 
+        var all = others.Where(one => one.IsCurrentAt(now)).Prepend(master).Where(one => one.Levels is not null);
+
         // Skip servers that are loading or awaiting a full sync: their memory says nothing about the master's.
-        List<MemoryTracker> servers =
-        [
-            .. others.Where(one => one.Info.IsMasterLinkUp && one.IsCurrentAt(now)).Prepend(master)
-                .Where(one => one is { Levels: not null, Info.IsLoading: false }),
-        ];
-        List<Remedy> remedies = [.. servers.SelectMany(server => Protect(server, master, policy))];
+        var servers = all.Where(one => (one == master || one.Info.IsMasterLinkUp) && !one.Info.IsLoading).ToList();
+        List<Remedy> remedies = [];
+        foreach (var server in all.Where(one => StateOf(one).AnsweredAt != one.AnsweredAt))
+        {
+            // Each INFO reply is acted on only once.
+            StateOf(server).AnsweredAt = server.AnsweredAt;
+            remedies.AddRange(Configure(server, policy));
+            remedies.AddRange(servers.Contains(server) ? Protect(server, master, policy) : []);
+        }
+
         if (servers.Contains(master) && FindMaxMemory(master, servers, policy) is { } maxMemory)
         {
             remedies.Add(new(master, ServerCommands.ConfigSet("maxmemory", $"{maxMemory}")));
         }
 
-        var fragmented = servers.FindAll(server => server.Levels!.Value.IsFragmented(server.Use));
+        var fragmented = servers.FindAll(server => server.Levels!.Value is var levels
+            && levels.IsFragmented(server.Use) && OwnFragmentation(server) >= levels.ReportFrom);
         ToCompact =
         [
             .. from server in servers
@@ -79,20 +86,29 @@ public sealed class ShardPressure
         return remedies;
     }
 
+    /// <summary>Returns the settings that a server needs even while it has no link to its master.</summary>
+    IEnumerable<Remedy> Configure(MemoryTracker server, MemoryPolicy policy)
+    {
+        if (StateOf(server).Bus.Advance(server, server.Levels!.Value, policy) is { } limit
+            && !policy.UserDirectives.Contains(BusBuffers.Directive))
+        {
+            yield return new(server, ServerCommands.ConfigSet(BusBuffers.Directive, $"{limit}"));
+        }
+
+        if (Defragmentation.DisableIfUnsafe(server, policy.UserDirectives) is [_, ..] settings)
+        {
+            yield return new(server, ServerCommands.ConfigSet(settings));
+        }
+    }
+
     /// <summary>
     /// Returns the commands that protect one server's memory: setting <c>maxmemory-clients</c>, enabling
-    /// defragmentation, and freeing memory. Each INFO reply is acted on only once.
+    /// defragmentation, and freeing memory.
     /// </summary>
     List<Remedy> Protect(MemoryTracker server, MemoryTracker master, MemoryPolicy policy)
     {
         var (state, use, levels) = (StateOf(server), server.Use, server.Levels!.Value);
         var at = server.AnsweredAt!.Value;
-        if (state.AnsweredAt == at)
-        {
-            return [];
-        }
-
-        state.AnsweredAt = at;
         List<Remedy> remedies = [];
         if (!policy.UserDirectives.Contains(MemoryDefaults.ClientsDirective)
             && state.Clients.FindChange(server, master, levels) is { } limit)
@@ -150,14 +166,21 @@ public sealed class ShardPressure
             : policy.MaxMemory;
     }
 
-    static MemoryConsumer LargestConsumer(MemoryTracker server)
+    /// <summary>
+    /// Returns the fragmentation that no recent backlog of the cluster bus explains. A backlog evicts keys, and the
+    /// next writes fill their holes again.
+    /// </summary>
+    long OwnFragmentation(MemoryTracker server) => server.Use.Fragmentation - StateOf(server).Bus.RecentBacklog;
+
+    MemoryConsumer LargestConsumer(MemoryTracker server)
     {
         // The overhead that every full server has is already budgeted, so it does not count as a consumer.
         var (use, levels) = (server.Use, server.Levels!.Value);
         var usualOverhead = levels.FullUsage - levels.MaxMemory;
         return new (long Bytes, MemoryConsumer Consumer)[]
         {
-            (use.Fragmentation, MemoryConsumer.Fragmentation),
+            (OwnFragmentation(server), MemoryConsumer.Fragmentation),
+            (StateOf(server).Bus.RecentBacklog, MemoryConsumer.ClusterBus),
             (use.Sockets, MemoryConsumer.Sockets),
             (use.Scripts, MemoryConsumer.Scripts),
             (use.FixedClientBuffers, MemoryConsumer.Connections),
@@ -186,6 +209,8 @@ public sealed class ShardPressure
         public MaxMemoryCurve Curve { get; } = new();
 
         public ClientLimit Clients { get; } = new();
+
+        public BusLimit Bus { get; } = new();
 
         public Defragmentation Defragmentation { get; } = new();
 

@@ -38,7 +38,7 @@ public sealed class SuccessorWatch : IClusterWatcher
         _clusters.Update(view.Observation.Key, _ => moves.Count > 0 ? new(moves, guards) : null);
         running.Except(guards).ToList().ForEach(guard => guard.Stop());
 
-        // If a replica's background monitoring has thrown an exception, it fails this reconcile.
+        // A loop that has thrown was replaced above. Rethrow its exception, so that it is reported.
         await Task.WhenAll(checks.Concat(running.Select(guard => guard.Loop).Where(loop => loop.IsFaulted)));
     }
 

@@ -30,6 +30,11 @@ static class MemoryConditions
             "ClientsDisconnected",
             $"{Plural.Of(one.Count, "client")} of {one.Pod} had to be disconnected, as unread replies in sockets were "
             + "about to exhaust its memory. Have clients read their replies, or raise spec.resources.limits.memory"),
+        Intervention.BusBuffer => (
+            "BusLinksClosed",
+            $"{one.Pod} closed {Plural.Of(one.Count, "cluster bus link")}, as the published messages that waited for "
+            + $"another server exceeded {BusBuffers.Directive}. Subscribers of that server missed them. Check for a "
+            + "frozen or unreachable pod. For large messages, raise spec.resources.limits.memory"),
         _ => (
             "ScriptsFlushed",
             $"the cached scripts of {one.Pod} were flushed, as they took its free memory. Clients load them again "
@@ -72,6 +77,8 @@ static class MemoryConditions
             MemoryConsumer.Scripts => ("cached scripts take", "pass values to scripts as arguments"),
             MemoryConsumer.Connections => (
                 "connections take", "use smaller pools, or raise spec.resources.limits.memory"),
+            MemoryConsumer.ClusterBus => (
+                "published messages that wait for other servers take", "check for a frozen or unreachable pod"),
             _ => ("the server's own overhead takes", "lower spec.maxMemoryPercent"),
         };
         var effect = shard.Pressure.IsLimiting

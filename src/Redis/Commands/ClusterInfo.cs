@@ -28,6 +28,9 @@ public sealed class ClusterInfo
     /// </summary>
     public bool HasSlotTasks => Number("cluster_slot_migration_active_tasks") > 0;
 
+    /// <summary>The cluster bus links that were closed for cluster-link-sendbuf-limit since startup.</summary>
+    public long ClosedLinks => Number("total_cluster_links_buffer_limit_exceeded");
+
     public string? this[string field] => _fields.Find(field);
 
     public static ClusterInfo Parse(string text) => new(Encoding.UTF8.GetBytes(text));

@@ -32,6 +32,9 @@ public sealed record MemoryUse(RedisInfo Info, long Sockets)
         + Info.Number("mem_replica_full_sync_buffer")
         + Info.Number("mem_replicas_repl_buffer");
 
+    /// <summary>The buffers of the cluster bus. They hold published messages until each peer has read them.</summary>
+    public long BusBuffers => Info.Number("mem_cluster_links");
+
     /// <summary>The buffers that clients have just by being connected.</summary>
     public long FixedClientBuffers => Math.Min(Info.ClientMemory, Info.Number("connected_clients") * PerConnection);
 

@@ -47,9 +47,15 @@ public sealed class FragmentationTests(KubernetesFixture kubernetes) : MemoryTes
 
     [Fact]
     [Trait("Suite", "Cluster")]
-    public async Task A_server_that_cannot_defragment_is_reported_and_replaced_by_a_compact_copy()
+    public Task A_server_that_cannot_defragment_is_reported_and_replaced_by_a_compact_copy() =>
+        AssertCompactedAsync(Redis7);
+
+    [Fact]
+    public Task So_is_a_server_that_defragmentation_could_crash() => AssertCompactedAsync(Valkey);
+
+    async Task AssertCompactedAsync(string image)
     {
-        var shard = await CreateAsync(Redis7, mebibytes: 256);
+        var shard = await CreateAsync(image, mebibytes: 256);
         var writer = new ResizingWriter(shard.MasterAddressAsync, expires: false);
         await writer.FillAsync(1000);
         var pods = await shard.UidsAsync();
@@ -65,6 +71,7 @@ public sealed class FragmentationTests(KubernetesFixture kubernetes) : MemoryTes
         });
         var doctor = await Kubernetes.SlotwiseAsync("doctor", "cache", "-n", shard.Cluster.Namespace);
         var keys = await shard.Cluster.CountKeysAsync();
+        Assert.Equal(0, (await shard.AskMasterAsync()).Number("active_defrag_hits"));
         await shard.AssertNoKillAsync(shard.WaitUntilReplacedAsync(pods));
 
         var master = await shard.AskMasterAsync();
@@ -77,7 +84,7 @@ public sealed class FragmentationTests(KubernetesFixture kubernetes) : MemoryTes
     [Theory(Explicit = true)]
     [InlineData(Redis7, "")]
     [InlineData(Redis8, ", activedefrag: 'no'")]
-    [InlineData(Valkey, ", activedefrag: 'no'")]
+    [InlineData(Valkey, "")]
     public async Task A_backup_and_a_restart_of_a_fragmented_server_complete(string image, string config)
     {
         var shard = await CreateAsync(image, 512, Cache, config, ToClaim, "update: {paused: true}");

@@ -11,6 +11,8 @@ public abstract class MemoryTest(KubernetesFixture kubernetes) : BackupTest(kube
     protected const string Redis7 = "redis:7.0";
 
     protected const string Redis8 = "redis:8.8";
+
+    /// <summary>Valkey 9.1.0, on which the guard leaves defragmentation off, as it can crash the server.</summary>
     protected const string Valkey = "docker.io/valkey/valkey:9.1";
 
     protected static void Print(string line) => TestContext.Current.TestOutputHelper!.WriteLine(line);

@@ -34,7 +34,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
         Moved = new MoveCounts(10, 11, 12),
         MasterChanges = [13, 14, 15, 16],
         Memory = new([], TimeSpan.FromSeconds(23.2), 25),
-        Interventions = [27, 28, 29, 30, 31],
+        Interventions = [27, 28, 29, 30, 31, 32],
     };
 
     static readonly ClusterMetricValues Following = Figures with
@@ -82,6 +82,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
             $$"""disconnections_total{cause="stranded_pipeline",{{Orders}}} 28""",
             $$"""disconnections_total{cause="replica_buffer",{{Orders}}} 29""",
             $$"""disconnections_total{cause="socket_buffers",{{Orders}}} 30""",
+            $$"""disconnections_total{cause="bus_buffer",{{Orders}}} 32""",
         ];
         Assert.Equal(expected.Select(line => $"slotwise_cluster_{line}").Order(StringComparer.Ordinal), (await ClusterLinesAsync()).Order(StringComparer.Ordinal));
     }
@@ -97,8 +98,8 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
 
             var lines = await ClusterLinesAsync();
 
-            Assert.Equal(29 * count, lines.Distinct().Count());
-            Assert.Equal(29 * count, lines.Count);
+            Assert.Equal(30 * count, lines.Distinct().Count());
+            Assert.Equal(30 * count, lines.Count);
             Assert.All(lines, line => Assert.Contains($"namespace=\"round-{round}\"", line, StringComparison.Ordinal));
             names.ForEach(_telemetry.Clusters.Forget);
         }

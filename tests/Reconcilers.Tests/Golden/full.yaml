@@ -58,6 +58,7 @@ data:
     appendonly yes
     client-output-buffer-limit normal 0 0 0 replica 546mb 0 0 pubsub 32mb 8mb 60
     cluster-allow-reads-when-down no
+    cluster-link-sendbuf-limit 38mb
     cluster-node-timeout 15000
     cluster-replica-validity-factor 10
     cluster-require-full-coverage no

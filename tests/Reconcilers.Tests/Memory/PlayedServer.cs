@@ -24,6 +24,19 @@ sealed class PlayedServer(string pod)
 
     public string Process { get; set; } = "first";
 
+    /// <summary>The line of INFO that names the product and its version.</summary>
+    public string Version { get; set; } = "redis_version:8.8.0";
+
+    /// <summary>The hashes that have fields with a TTL.</summary>
+    public int HashesWithTtls { get; set; }
+
+    public bool IsLinkUp { get; set; } = true;
+
+    /// <summary>The published messages that wait for other servers.</summary>
+    public double Bus { get; set; }
+
+    public double BusLimit => long.Parse(_settings["cluster-link-sendbuf-limit"]) >> 20;
+
     public string Policy { get; set; } = "allkeys-lru";
 
     public bool CanDefragment { get; set; } = true;
@@ -60,7 +73,7 @@ sealed class PlayedServer(string pod)
 
     public IReadOnlyDictionary<string, string> Settings => _settings;
 
-    double Used => Keys + Clients + ReplicaBuffer;
+    double Used => Keys + Clients + ReplicaBuffer + Bus;
 
     double Active => Used + Fragmentation;
 
@@ -72,10 +85,11 @@ sealed class PlayedServer(string pod)
         var info = RedisInfo.Parse(FormattableString.Invariant($"""
             run_id:{Process}
             role:{(IsMaster ? "master" : "slave")}
-            master_link_status:up
+            {Version}
+            master_link_status:{(IsLinkUp ? "up" : "down")}
             total_net_input_bytes:{Bytes(Written)}
             keyspace_hits:{Reads}
-            db0:keys=100,expires={(Policy == "volatile-lru" ? 5 : 100)},avg_ttl=0
+            db0:keys=100,expires={(Policy == "volatile-lru" ? 5 : 100)},avg_ttl=0,subexpiry={HashesWithTtls}
             connected_clients:{Connections}
             maxmemory:{Bytes(MaxMemory)}
             maxmemory_policy:{Policy}
@@ -89,6 +103,7 @@ sealed class PlayedServer(string pod)
             allocator_rss_bytes:{Bytes((Active / 24) + FreePages)}
             mem_fragmentation_bytes:{Bytes(Resident - Used)}
             mem_clients_normal:{Bytes(Clients)}
+            mem_cluster_links:{Bytes(Bus)}
             mem_clients_slaves:{Bytes(ReplicaBuffer)}
             mem_total_replication_buffers:{Bytes(ReplicaBuffer)}
             mem_not_counted_for_evict:{Bytes(ReplicaBuffer)}

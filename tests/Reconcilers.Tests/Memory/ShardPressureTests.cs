@@ -1,5 +1,6 @@
 using Slotwise.Reconcilers.Memory;
 using Slotwise.Reconcilers.State;
+using Slotwise.Redis;
 using Slotwise.Redis.Sizes;
 using static Slotwise.Reconcilers.Tests.Memory.PlayedServer;
 
@@ -245,6 +246,7 @@ public sealed class ShardPressureTests
     [InlineData("activedefrag", false)]
     [InlineData("active-defrag-cycle-max", true)]
     [InlineData("maxmemory-clients", true)]
+    [InlineData("cluster-link-sendbuf-limit", true)]
     public void A_setting_in_the_spec_stays_as_it_is(string name, bool isDefragmenting)
     {
         (_given, _master.Fragmentation) = ([name], 25);
@@ -362,10 +364,118 @@ public sealed class ShardPressureTests
         Assert.NotNull(_pressure.Pressure);
     }
 
+    [Theory]
+    [InlineData("redis_version:7.0.15", 0, true)]
+    [InlineData("redis_version:7.2.5", 0, false)]
+    [InlineData("redis_version:7.2.6", 0, true)]
+    [InlineData("redis_version:7.4.5", 0, false)]
+    [InlineData("redis_version:7.4.6", 9, true)]
+    [InlineData("redis_version:8.0.3", 0, false)]
+    [InlineData("redis_version:8.2.1", 0, false)]
+    [InlineData("redis_version:8.2.2", 0, true)]
+    [InlineData("redis_version:8.10.5", 9, false)]
+    [InlineData("redis_version:8.12.0", 9, true)]
+    [InlineData("valkey_version:7.2.8", 0, false)]
+    [InlineData("valkey_version:7.2.9", 0, true)]
+    [InlineData("valkey_version:8.1.11", 0, false)]
+    [InlineData("valkey_version:8.1.12", 0, true)]
+    [InlineData("valkey_version:9.0.8", 0, false)]
+    [InlineData("valkey_version:9.1.0", 0, false)]
+    [InlineData("valkey_version:9.1.5", 0, true)]
+    [InlineData("valkey_version:9.2.1", 0, false)]
+    [InlineData("valkey_version:9.2.2", 0, true)]
+    public void A_server_that_defragmentation_can_crash_is_replaced_instead(string version, int hashes, bool isSafe)
+    {
+        (_replica.Version, _replica.HashesWithTtls) = (version, hashes);
+        Run(1);
+
+        _replica.Fragmentation = 50;
+        Run(35, () => Assert.True(isSafe || !_replica.IsDefragmenting));
+
+        Assert.Equal(isSafe, _replica.IsDefragmenting);
+        Assert.Equal(isSafe ? [] : ["replica"], _pressure.ToCompact);
+    }
+
+    [Theory]
+    [InlineData("", true, false)]
+    [InlineData("", false, false)]
+    [InlineData("active-defrag-cycle-max", true, false)]
+    [InlineData("activedefrag", true, true)]
+    public void An_earlier_guards_defragmentation_is_disabled_if_unsafe(string given, bool isLinkUp, bool staysOn)
+    {
+        _replica.Fragmentation = 25;
+        Run(1);
+        Assert.True(_replica.IsDefragmenting);
+
+        (_pressure, _given, _replica.Version, _replica.IsLinkUp) = (new(), [given], "valkey_version:9.1.0", isLinkUp);
+        Run(1);
+
+        Assert.Equal(staysOn, _replica.IsDefragmenting);
+    }
+
+    [Fact]
+    public void Defragmentation_that_the_user_has_enabled_by_hand_stays_on()
+    {
+        _master.Version = "valkey_version:9.1.0";
+        _master.Obey(ServerCommands.ConfigSet("activedefrag", "yes"));
+
+        Run(1);
+
+        Assert.True(_master.IsDefragmenting);
+    }
+
+    [Theory]
+    [InlineData("8.8.0", 384, 32)]
+    [InlineData("7.0.15", 384, 17)]
+    [InlineData("7.0.15", 10, 32)]
+    public void The_bus_admits_a_large_message_if_all_its_copies_fit(string version, int keys, int limit)
+    {
+        (_master.Version, _master.Keys) = ($"redis_version:{version}", keys);
+        Run(1);
+
+        // The message takes seconds to reach a distant peer.
+        _master.Bus = 15;
+        Run(5, () => Assert.Equal(limit, _master.BusLimit));
+    }
+
+    [Theory]
+    [InlineData("8.8.0", 1)]
+    [InlineData("7.0.15", 1)]
+    [InlineData("7.0.15", 3)]
+    public void The_backlog_of_frozen_peers_evicts_no_key_of_a_nearly_full_cache(string version, int copies)
+    {
+        (_master.Version, _master.Keys) = ($"redis_version:{version}", Configured * 0.95);
+        Run(1);
+        var usual = _master.BusLimit;
+
+        Run(30, () =>
+        {
+            _master.Bus = _master.Bus / copies > _master.BusLimit ? 0 : _master.Bus + (0.5 * copies);
+            Assert.InRange(_master.Keys + _master.Bus, 0, _master.MaxMemory);
+        });
+        _master.Bus = 0;
+        Run(11);
+
+        Assert.Equal(usual, _master.BusLimit);
+    }
+
+    [Fact]
+    public void Holes_that_a_bus_backlog_has_left_are_not_reported_as_fragmentation()
+    {
+        Run(1);
+
+        (_master.Keys, _master.Bus, _master.Fragmentation) = (Configured - 30, 30, 44);
+        Run(1);
+        _master.Bus = 0;
+        Run(40, () => Assert.Equal(MemoryConsumer.ClusterBus, _pressure.Pressure?.Consumer));
+
+        Assert.Empty(_pressure.ToCompact);
+    }
+
     /// <summary>Polls ten times a second.</summary>
     void Run(double seconds, Action? beforeEachPoll = null)
     {
-        var policy = new MemoryPolicy((long)Configured << 20, _given);
+        var policy = new MemoryPolicy((long)Configured << 20, _given) { Peers = 5, LargestMessage = 32 << 20 };
         foreach (var _ in Enumerable.Range(0, (int)Math.Round(seconds * 10)))
         {
             _now += TimeSpan.FromSeconds(0.1);

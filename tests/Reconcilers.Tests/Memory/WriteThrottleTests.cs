@@ -145,6 +145,7 @@ public sealed class WriteThrottleTests
     public void Copies_that_keep_failing_wait_longer_each_time_until_a_replica_has_caught_up()
     {
         var shard = new PlayedShard(2048 * Mega, 100 * Mega) { Rate = 5000 };
+        shard.Pace.FullSyncs.LongestDelay = TimeSpan.FromMinutes(5);
         var delays = new List<double>();
 
         for (var copies = 0; copies < 9; copies++)

@@ -7,6 +7,9 @@ namespace Slotwise.Reconcilers.Tests.Objects;
 public sealed class MemoryDefaultsTests
 {
     const string Buffers = "client-output-buffer-limit";
+    const string Bus = "cluster-link-sendbuf-limit";
+    const string NoAof = """ "storage": {"size": "2Gi"}, "config": {"appendonly": "no"} """;
+    const string OwnSave = """ "storage": {"size": "2Gi"}, "config": {"appendonly": "no", "Save": ""} """;
 
     [Theory]
     [InlineData(2048, "", "maxmemory-clients", "359mb")]
@@ -35,6 +38,19 @@ public sealed class MemoryDefaultsTests
     [InlineData(0, """ "storage": {"size": "2Gi"} """, "repl-diskless-load", "on-empty-db")]
     [InlineData(0, """ "storage": {"size": "2Gi"}, "config": {"appendonly": "no"} """,
         "repl-diskless-load", null)]
+    [InlineData(128, "", Bus, "16mb")]
+    [InlineData(256, "", Bus, "32mb")]
+    [InlineData(8192, "", Bus, "192mb")]
+    [InlineData(0, "", Bus, "256mb")]
+    [InlineData(0, """ "config": {"maxmemory": "120mb"} """, Bus, "20mb")]
+    [InlineData(2048, """ "config": {"client-output-buffer-limit": "pubsub 100mb 0 0"} """, Bus, "100mb")]
+    [InlineData(2048, """ "config": {"cluster-link-sendbuf-limit": "0"} """, Bus, "0")]
+    [InlineData(0, NoAof, "save", "3600 1 300 100 60 10000")]
+    [InlineData(0, NoAof, "stop-writes-on-bgsave-error", "no")]
+    [InlineData(0, OwnSave, "save", "")]
+    [InlineData(0, OwnSave, "stop-writes-on-bgsave-error", null)]
+    [InlineData(0, """ "storage": {"size": "2Gi"} """, "save", "")]
+    [InlineData(0, """ "config": {"appendonly": "no"} """, "save", "")]
     public void A_setting_follows_from_the_memory_and_the_spec(int mebibytes, string spec, string name, string? value)
     {
         var more = spec == "" ? "" : $", {spec}";

@@ -71,11 +71,43 @@ public sealed class ClusterWatchersTests
         await finishing;
     }
 
+    [Fact]
+    public void A_watcher_that_always_throws_is_reported_and_delays_no_failover()
+    {
+        var world = ClusterCase.Formed(shards: 1);
+        var faults = new List<Exception>();
+        world.Watchers = new([new Broken(), new Recorder("b", _calls)], (_, _, fault) => faults.Add(fault));
+        var replica = world.Replica(0);
+
+        world.End(world.Master(0));
+        world.RunUntil(() => replica.View.IsMaster);
+
+        Assert.Equal(["b begins", "b finds", "b sees", "b prepares", "b ends"], _calls.Take(5));
+        Assert.Equal(_calls.Count(call => call != "b is asked"), faults.Count);
+        world.AssertNoKeyLost();
+    }
+
     static ClusterCase Watched(params IClusterWatcher[] watchers)
     {
         var world = ClusterCase.Formed(shards: 1);
         world.Watchers = new(watchers);
         return world;
+    }
+
+    sealed class Broken : IClusterWatcher
+    {
+        public void BeforeReconcile(NamespacedName key) => throw new InvalidOperationException();
+
+        public ClusterObservation AddFindings(ClusterObservation observation) => throw new InvalidOperationException();
+
+        public void BeforePlan(ClusterView view) => throw new InvalidOperationException();
+
+        public Task BeforeStepsAsync(ClusterView view, IReadOnlyList<IStep> steps, StepContext context) =>
+            Task.FromException(new InvalidOperationException());
+
+        public void AfterReconcile(ClusterView view) => throw new InvalidOperationException();
+
+        public void Forget(NamespacedName key) => throw new InvalidOperationException();
     }
 
     sealed class Recorder(string name, List<string> calls) : IClusterWatcher

@@ -188,6 +188,13 @@ static class OutputBufferLimits
     public static string WithReplicas(string value, string limits) =>
         HasReplicaClass(value) ? WithDefaults($"{value} replica {limits}") : value;
 
+    /// <summary>Returns the hard limit of subscribers in bytes; 0 for none, and null if the value is invalid.</summary>
+    /// <param name="value">The value in the spec; null for the default.</param>
+    public static long? OfSubscribers(string? value) =>
+        WithDefaults(value ?? $"normal {Defaults[0].Limits}").Split(' ') is [.., "pubsub", var hard, _, _]
+            ? DirectiveValues.ParseBytes(hard)
+            : null;
+
     static string ClassOf(string[] group) => group[0].ToLowerInvariant() switch
     {
         "slave" => "replica",

@@ -22,7 +22,7 @@ public static class MemoryDefaults
     const string DisklessLoad = "repl-diskless-load";
 
     public static readonly IReadOnlyList<string> Names =
-        [ClientsDirective, OutputBufferLimits.Directive, Compression, DisklessLoad];
+        [ClientsDirective, OutputBufferLimits.Directive, BusBuffers.Directive, Compression, DisklessLoad];
 
     /// <summary>The lowest <c>maxmemory-clients</c> that the operator sets, in bytes.</summary>
     public const long MinClientLimit = 16 << 20;
@@ -52,6 +52,7 @@ public static class MemoryDefaults
 
         var limits = OutputBufferLimits.WithDefaults($"replica {ReplicaLimits(spec, memory)}");
         yield return (OutputBufferLimits.Directive, limits);
+        yield return (BusBuffers.Directive, $"{BusBuffers.InitialLimit(spec, memory) >> 20}mb");
 
         // Compression takes two thirds of a fork's time, but a small volume may be sized for compressed files.
         if (spec.Storage is null || spec.Storage.Size.Amount >= maxMemory * CopiesOnVolume)
@@ -79,13 +80,17 @@ public static class MemoryDefaults
     public static long SubtractClientMargin(long free) => free - Math.Min(ClientMargin, free * 2 / 5);
 
     /// <summary>
-    /// Returns Redis' default for a directive that <see cref="Of"/> may omit. The default is not written to redis.conf:
-    /// after a rollback, an earlier operator would find no recorded default for the line, and replace every pod.
+    /// Returns Redis' default for a directive that the operator sets only in some cases, so that it can be reset
+    /// without replacing the pods.
     /// </summary>
     public static string? ServerDefaultOf(string name) => name switch
     {
         Compression => "yes",
         DisklessLoad => "disabled",
+        RedisConfig.StopWritesOnSaveError => "yes",
+
+        // A default that was read from a server could be the memory guard's value.
+        "activedefrag" => "no",
         _ => null,
     };
 

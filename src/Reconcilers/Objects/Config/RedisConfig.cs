@@ -16,6 +16,11 @@ public static class RedisConfig
     /// <summary>The directive that Valkey 8 and later report, so that clients can read from their own zone.</summary>
     public const string Zone = "availability-zone";
 
+    public const string StopWritesOnSaveError = "stop-writes-on-bgsave-error";
+
+    /// <summary>The servers' own default for <c>save</c>.</summary>
+    const string DefaultSavePoints = "3600 1 300 100 60 10000";
+
     const string OwnedHeading = "# Owned by the operator.";
 
     const long DefaultNodeTimeout = 15000;
@@ -123,8 +128,15 @@ public static class RedisConfig
     public static bool IsAppendOnly(RedisClusterSpec spec) =>
         FromSpec(spec, "appendonly")?.Equals("yes", StringComparison.OrdinalIgnoreCase) ?? (spec.Storage is not null);
 
+    /// <summary>Whether servers save a dump periodically, and when they shut down.</summary>
+    public static bool SavesDumps(RedisClusterSpec spec) =>
+        FromSpec(spec, "save") is { } points ? points.Length > 0 : NeedsDumps(spec);
+
     public static bool RedirectsToHostnames(IReadOnlyDictionary<string, string>? directives) =>
         "hostname".Equals(directives?.GetValueOrDefault(EndpointType), StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Whether the cluster has volumes that would stay empty without dumps.</summary>
+    static bool NeedsDumps(RedisClusterSpec spec) => spec.Storage is not null && !IsAppendOnly(spec);
 
     static bool SetsReplicaLimits(RedisClusterSpec spec) => spec.Config.Any(directive =>
         directive.Key.Equals(OutputBufferLimits.Directive, StringComparison.OrdinalIgnoreCase)
@@ -136,7 +148,7 @@ public static class RedisConfig
             : defaultValue;
 
     /// <summary>The value of a directive in the spec, under any of its names; null where the spec has none.</summary>
-    static string? FromSpec(RedisClusterSpec spec, params string[] names)
+    internal static string? FromSpec(RedisClusterSpec spec, params string[] names)
     {
         var values = from directive in spec.Config
                      where names.Contains(directive.Key, StringComparer.OrdinalIgnoreCase)
@@ -172,12 +184,18 @@ public static class RedisConfig
 
             // By default a master waits 5 s for more replicas before a full sync. Here they never arrive together.
             ["repl-diskless-sync-delay"] = "0",
-            ["save"] = "",
+            ["save"] = NeedsDumps(cluster.Spec) ? DefaultSavePoints : "",
             ["shutdown-timeout"] = HandoverLimits.ShutdownSeconds.ToString(CultureInfo.InvariantCulture),
         };
         foreach (var (name, value) in MemoryDefaults.Of(cluster.Spec, memory))
         {
             defaults[name] = value;
+        }
+
+        if (NeedsDumps(cluster.Spec) && FromSpec(cluster.Spec, "save") is null)
+        {
+            // The user has not asked for these dumps, so a volume that is too small for them must not stop writes.
+            defaults[StopWritesOnSaveError] = "no";
         }
 
         if (cluster.Spec.Tls is not null)

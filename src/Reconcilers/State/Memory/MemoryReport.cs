@@ -55,6 +55,7 @@ public enum MemoryConsumer
     Sockets,
     Scripts,
     Connections,
+    ClusterBus,
     Other,
 }
 
@@ -75,6 +76,9 @@ public enum Intervention
 
     /// <summary>The operator has flushed the server's Lua script cache to free memory.</summary>
     ScriptFlush,
+
+    /// <summary>The server has closed cluster bus links for <c>cluster-link-sendbuf-limit</c>.</summary>
+    BusBuffer,
 }
 
 public sealed record InterventionCount(Intervention Kind, string Pod, long Count);

@@ -41,6 +41,26 @@ public sealed class LiveConfigurationTests
     }
 
     [Fact]
+    public void Volumes_without_an_append_only_file_get_dumps_and_no_pod_is_replaced()
+    {
+        var world = ClusterCase.Formed(1, 1, ClusterCase.WithVolumes);
+        var servers = world.Servers;
+        Set(world, ("appendonly", "no"), ("save", ""));
+        world.Settle();
+        AssertAll(world, ("save", ""));
+
+        Set(world, ("appendonly", "no"));
+        world.Settle();
+        AssertAll(world, ("save", "3600 1 300 100 60 10000"), ("stop-writes-on-bgsave-error", "no"));
+        Assert.Contains("\nsave 3600 1 300 100 60 10000\n", File(world), StringComparison.Ordinal);
+
+        Set(world);
+        world.Settle();
+        AssertAll(world, ("appendonly", "yes"), ("save", ""), ("stop-writes-on-bgsave-error", "yes"));
+        Assert.Equal(servers, world.Servers);
+    }
+
+    [Fact]
     public void A_setting_that_comes_with_a_memory_limit_reaches_the_servers_and_the_file()
     {
         var world = ClusterCase.Formed(1, 1, ClusterCase.WithVolumes);
@@ -269,7 +289,10 @@ public sealed class LiveConfigurationTests
         Set(world, (name, value));
         world.Settle();
 
-        Assert.InRange(world.Commands.Count(seen => seen.Command.Name == "CONFIG SET"), 0, 12);
+        // Directives that follow from this one are set by commands of their own.
+        var sets = world.Commands.Where(seen => seen.Command.Name == "CONFIG SET");
+        Assert.InRange(sets.Count(seen => seen.Command.ArgumentText(2) != BusBuffers.Directive), 0, 12);
+        Assert.InRange(sets.Count(seen => seen.Command.ArgumentText(2) == BusBuffers.Directive), 0, 8);
     }
 
     [Fact]

@@ -22,6 +22,7 @@ static partial class Directives
         ["cluster-announce-tls-port"] = "0",
         ["cluster-config-file"] = "nodes.conf",
         ["cluster-enabled"] = "no",
+        ["cluster-link-sendbuf-limit"] = "0",
         ["cluster-node-timeout"] = "15000",
         ["cluster-port"] = "0",
         ["cluster-preferred-endpoint-type"] = "ip",
@@ -57,6 +58,7 @@ static partial class Directives
         ["replica-announce-ip"] = "",
         ["save"] = "3600 1 300 100 60 10000",
         ["shutdown-timeout"] = "10",
+        ["stop-writes-on-bgsave-error"] = "yes",
         ["syslog-ident"] = "redis",
         ["tls-auth-clients"] = "yes",
         ["tls-ca-cert-file"] = "",
@@ -74,7 +76,7 @@ static partial class Directives
 
     static readonly SortedSet<string> Numbers = new(StringComparer.Ordinal) { "cluster-node-timeout", "databases", "hz", "io-threads", "maxmemory-samples", "shutdown-timeout" };
 
-    static readonly SortedSet<string> Amounts = new(StringComparer.Ordinal) { "maxmemory", "repl-backlog-size" };
+    static readonly SortedSet<string> Amounts = new(StringComparer.Ordinal) { "cluster-link-sendbuf-limit", "maxmemory", "repl-backlog-size" };
 
     /// <summary>Those that take several arguments.</summary>
     static readonly SortedSet<string> Lists = new(StringComparer.Ordinal) { "bind", "client-output-buffer-limit", "latency-tracking-info-percentiles", "oom-score-adj-values", "save" };

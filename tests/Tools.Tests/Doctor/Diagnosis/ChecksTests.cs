@@ -128,7 +128,15 @@ public sealed class ChecksTests
             ["Critical persistence: MISCONF"]),
         ["the disk is slow"] = (Healthy().Counts("orders-1-0", "aof_delayed_fsync:3", "aof_delayed_fsync:4"), ["Warning persistence: the disk"]),
         ["the disk was slow"] = (Healthy().Counts("orders-1-0", "aof_delayed_fsync:3", "aof_delayed_fsync:3"), []),
-        ["volumes stay empty"] = (Healthy().Spec(spec => spec with { Config = Config("appendonly", "no") }), ["Warning persistence: write no keys to their volumes"]),
+        ["volumes get only dumps"] = (
+            Healthy().Spec(spec => spec with { Config = Config("appendonly", "no") }),
+            ["Note persistence: since the last snapshot"]),
+        ["volumes stay empty"] = (
+            Healthy().Spec(spec => spec with
+            {
+                Config = new Dictionary<string, IntOrString> { ["appendonly"] = "no", ["save"] = "" },
+            }),
+            ["Warning persistence: write no keys to their volumes"]),
         ["there are no volumes"] = (Healthy().Spec(spec => spec with { Storage = null }), ["Note persistence: in memory only"]),
         ["there are no replicas"] = (Healthy(3, 0), ["Note persistence: no shard has a replica"]),
 
@@ -198,13 +206,30 @@ public sealed class ChecksTests
             ["Warning versions: set spec.image to 7.0.13 or later", "Note versions: CVE-2025-49844"]),
         ["an advisory is no alarm"] = (Healthy().Runs("redis_version:7.0.15"), ["Note versions: set spec.image to 7.2.11 or later"]),
         ["a line has the fix"] = (Healthy().Runs("redis_version:7.4.6"), []),
-        ["a later line lacks it"] = (Healthy().Runs("redis_version:8.0.3"), ["Note versions: set spec.image to 8.0.4"]),
-        ["a fault needs io-threads"] = (Healthy().Runs("valkey_version:9.0.5"), ["Note versions: 9.0.8"]),
+        ["a later line lacks it"] = (
+            Healthy().Runs("redis_version:8.0.3"),
+            ["Note versions: leaves activedefrag off", "Note versions: set spec.image to 8.0.4"]),
+        ["a fault needs io-threads"] = (
+            Healthy().Runs("valkey_version:9.0.5"),
+            ["Note versions: #4968", "Note versions: #5164", "Note versions: #4971", "Note versions: CVE-2026-130822"]),
         ["io-threads break migration jobs"] = (
             Healthy().Runs("valkey_version:9.0.5").Server("orders-0-0", server => server.Config["io-threads"] = "4"),
-            ["Warning versions: set spec.image to 9.0.6", "Note versions: 9.0.8"]),
-        ["Valkey is not taken for the Redis that it imitates"] = (Healthy().Runs("redis_version:7.2.4", "valkey_version:9.1.4"), []),
-        ["a tag has moved"] = (Healthy().Says("orders-1-1", "redis_version:8.8.1"), ["Warning versions: Redis 8.8.1 on orders-1-1"]),
+            [
+                "Warning versions: set spec.image to 9.0.6",
+                "Note versions: #4968", "Note versions: #5164", "Note versions: #4971", "Note versions: CVE-2026",
+            ]),
+        ["activedefrag is on where it crashes"] = (
+            Healthy().Runs("valkey_version:9.2.1").Has("activedefrag", _ => "yes"),
+            ["Warning versions: set spec.image to 9.2.2 or later, or set spec.config.activedefrag"]),
+        ["activedefrag is on where it is safe"] = (Healthy().Has("activedefrag", _ => "yes"), []),
+        ["hash fields expire under activedefrag"] = (
+            Healthy().Runs("db0:keys=100,expires=0,avg_ttl=0,subexpiry=5").Has("activedefrag", _ => "yes"),
+            ["Warning versions: #15950"]),
+        ["other versions may not read the keys"] = (Healthy().Runs("redis_version:8.10.3"), ["Note versions: 8.10.4"]),
+        ["Valkey is not taken for the Redis that it imitates"] = (Healthy().Runs("redis_version:7.2.4", "valkey_version:9.1.5"), []),
+        ["a tag has moved"] = (
+            Healthy().Says("orders-1-1", "redis_version:8.8.1"),
+            ["Warning versions: Redis 8.8.1 on orders-1-1", "Warning versions: #16099"]),
 
         // ---- budgets
         ["a second budget selects the pods"] = (
@@ -294,6 +319,20 @@ public sealed class ChecksTests
         Assert.Contains(words ?? "", finding?.Problem ?? "");
     }
 
+    [Theory]
+    [InlineData("8.6.8", 10, Urgency.Note)]
+    [InlineData("8.6.8", 1000, Urgency.Warning)]
+    [InlineData("8.6.9", 1000, null)]
+    public void Handshakes_that_can_hang_are_found(string version, int clients, Urgency? urgency)
+    {
+        var patient = Healthy().Runs($"redis_version:{version}", $"connected_clients:{clients}")
+            .Is(given => given.WantsTls());
+
+        var finding = Checks.Run(patient.Examine()).SingleOrDefault(finding => finding.Problem.Contains("#16307"));
+
+        Assert.Equal(urgency, finding?.Urgency);
+    }
+
     [Fact]
     public void The_manual_names_every_check_and_every_known_fault()
     {
@@ -305,7 +344,7 @@ public sealed class ChecksTests
     }
 
     static Patient Healthy(int shards = 3, int replicas = 1) =>
-        new Patient(Given.Cluster(shards, replicas, "1Gi")).Runs("redis_version:8.8.0", "maxmemory:100000000");
+        new Patient(Given.Cluster(shards, replicas, "1Gi")).Runs("redis_version:8.8.5", "maxmemory:100000000");
 
     static Patient Interrupted() => Healthy()
         .Server("orders-0-0", source => (source.Migrating, source.KeysIn) = ([(7, "orders-1-0")], SlotSet.Of(7)))

@@ -103,7 +103,7 @@ public sealed class RemedyTests
     }
 
     static Given Healthy() => Given.Cluster(3, 1, "1Gi").Servers(server =>
-        (server.Info["redis_version"], server.Info["maxmemory"]) = ("8.8.0", "1000000000"));
+        (server.Info["redis_version"], server.Info["maxmemory"]) = ("8.8.5", "1000000000"));
 
     /// <param name="largestKey">The largest key of the one large slot; null if the keys are spread over slots.</param>
     static Given Skewed(long? largestKey)

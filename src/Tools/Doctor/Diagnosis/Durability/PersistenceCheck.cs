@@ -97,14 +97,13 @@ static class PersistenceCheck
         }
         else if (!RedisConfig.IsAppendOnly(spec))
         {
-            var hasSnapshots = spec.Config.TryGetValue("save", out var save)
-                && ConfigSyntax.Read("save", save.ToString()).Length > 0;
+            var hasSnapshots = RedisConfig.SavesDumps(spec);
             yield return new(
                 hasSnapshots ? Urgency.Note : Urgency.Warning,
                 Name,
                 hasSnapshots
                     ? "spec.config.appendonly is no: the volumes lack all writes since the last snapshot"
-                    : "spec.config.appendonly is no and save is not set: the servers write no keys to their volumes",
+                    : "spec.config.appendonly is no and save is empty: the servers write no keys to their volumes",
                 "remove appendonly from spec.config");
         }
 

@@ -40,7 +40,8 @@ static class MemoryOverheadCheck
 
     static string FindRemedy(RedisClusterSpec spec, ServerFacts facts) =>
         Defragmentation.IsOn(facts.Config) ? "wait, as it is defragmenting. If this lasts, lower spec.maxMemoryPercent"
-        : spec.Config.Keys.Contains(Defragmentation.Directive, StringComparer.OrdinalIgnoreCase)
+        : KnownBugs.FindDefragmentationCrash(facts.Info) is null
+            && spec.Config.Keys.Contains(Defragmentation.Directive, StringComparer.OrdinalIgnoreCase)
             ? $"remove {Defragmentation.Directive} from spec.config, so that it can defragment"
         : spec.ReplicasPerShard == 0
             ? "it does not defragment: set spec.replicasPerShard to 1, so that a fresh copy can replace it"
