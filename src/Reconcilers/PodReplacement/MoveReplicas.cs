@@ -129,31 +129,26 @@ public static class MoveReplicas
 
     /// <summary>
     /// Returns the step that replaces a replica's pod so that it lands on another node; null if the new pod might get
-    /// no node, no volume or no full sync.
+    /// no node or no volume, or if the replica must stay for now.
     /// </summary>
     static ReplacePod? Replace(ClusterView view, ReplicaMove move)
     {
         var (seen, pod) = (view.Observation, move.Replica.Pod);
-        if (RolloutState.Of(view).Find(pod.Shard) is not { NeedsUpdate: false } shard
-            || !seen.AllNodes.Value.Any(node => node.Metadata.Name == pod.NodeName && IsEligible(view, node))
-            || ForkHeadroom.DescribeShortage(view.MasterOf(pod.Shard)!) is not null
-            || view.MembersOf(pod.Shard).Any(member => AofRepair.IsDue(view, member)))
+        if (RolloutState.Of(view).Find(pod.Shard) is not { } shard
+            || !seen.AllNodes.Value.Any(node => node.Metadata.Name == pod.NodeName && IsEligible(view, node)))
         {
             return null;
         }
 
         var (claim, place) = (seen.ClaimOf(pod.Name), seen.VolumeAffinities.GetValueOrDefault(pod.Name));
-        if (!view.HasVolume(pod) || (place is not null && NodeFit.Matches(move.Target, place.Required)))
+        var keepsVolume = !view.HasVolume(pod) || (place is not null && NodeFit.Matches(move.Target, place.Required));
+        var request = new ReplacementRequest(shard, pod, ReplacementClass.Optional, VolumeReplacement.MoveReason)
         {
-            return RolloutSteps.Replace(view, shard, pod) with { Reason = VolumeReplacement.MoveReason };
-        }
-
-        return place is not null && CanBeReprovisioned(shard, claim!)
-            && RolloutSteps.ReplaceWithVolume(
-                view, shard, new(pod, claim, DeletionCause.Move), VolumeReplacement.MoveReason).Steps
-                is [ReplacePod step]
-                ? step
-                : null;
+            Volume = keepsVolume ? null : new(pod, claim, DeletionCause.Move),
+        };
+        return keepsVolume || (place is not null && CanBeReprovisioned(shard, claim!))
+            ? ReplacementGate.Decide(view, request).Steps.OfType<ReplacePod>().FirstOrDefault()
+            : null;
     }
 
     /// <summary>Whether a moved replica would get an equivalent new volume on whichever node it lands.</summary>

@@ -53,15 +53,16 @@ public static class RepairRoles
         }
 
         var claim = view.HasVolume(member.Pod) ? view.Observation.ClaimOf(member.Pod.Name) : null;
-        var plan = RolloutSteps.ReplaceWithVolume(
-            view, shard, new(member.Pod, claim, DeletionCause.RoleMismatch), fault);
-        var detachedAt = member.Server.HasRoleMismatch ? null : member.Server.Info.MasterOffset as long?;
-        return plan.Steps is [ReplacePod step] ? plan with { Steps = [new RepairRole(step, detachedAt)] } : plan;
+        var request = new ReplacementRequest(shard, member.Pod, ReplacementClass.Broken, fault)
+        {
+            Volume = new(member.Pod, claim, DeletionCause.RoleMismatch),
+        };
+        return Repair(view, request, member.Server.HasRoleMismatch ? null : member.Server.Info.MasterOffset);
     }
 
     /// <summary>
     /// Restarts a server that owns slots in CLUSTER NODES but acts as a replica, and so rejects all writes. The restart
-    /// reloads its role from nodes.conf. If it has replicas, it hands over to one instead.
+    /// reloads its role from nodes.conf. If it has replicas, it hands over to one, which replaces no pod.
     /// </summary>
     static RuleResult RestartOwner(ClusterView view, ShardRollout shard, Member owner, string fault)
     {
@@ -70,9 +71,16 @@ public static class RepairRoles
             return RolloutSteps.HandOver(view, shard, owner, replicas);
         }
 
-        return view.HasVolume(owner.Pod) && owner.Server.Info is { IsAofEnabled: true, IsAofBehind: false }
-            ? RuleResult.Of([new RepairRole(RolloutSteps.Replace(view, shard, owner.Pod) with { Reason = fault })])
-            : RuleResult.Refuse("RoleMismatch", $"{fault}. It is not restarted, as its keys are only in its memory");
+        var plan = Repair(view, new(shard, owner.Pod, ReplacementClass.Broken, fault), detachedAt: null);
+        return plan.Refusals is [{ Reason: "WouldLoseKeys" }]
+            ? RuleResult.Refuse("RoleMismatch", $"{fault}. It is not restarted, as its keys are only in its memory")
+            : plan;
+    }
+
+    static RuleResult Repair(ClusterView view, ReplacementRequest request, long? detachedAt)
+    {
+        var plan = ReplacementGate.Decide(view, request);
+        return plan.Steps is [ReplacePod step] ? plan with { Steps = [new RepairRole(step, detachedAt)] } : plan;
     }
 }
 

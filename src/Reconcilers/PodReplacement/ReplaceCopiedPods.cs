@@ -11,6 +11,8 @@ namespace Slotwise.Reconcilers.PodReplacement;
 /// </summary>
 public static class ReplaceCopiedPods
 {
+    const string Reason = "it was made for another cluster";
+
     public static RuleResult Plan(ClusterView view)
     {
         if (InvalidSpec.Of(view).Count > 0)
@@ -18,35 +20,27 @@ public static class ReplaceCopiedPods
             return RuleResult.Nothing;
         }
 
-        var copies = view.Observation.Pods.Where(pod => !pod.IsTerminating && IsCopy(view, pod.Pod.Spec)).ToList();
-        var kept = copies.FindAll(pod => MayHaveKeysInMemory(view, pod));
+        var copies = view.Observation.Pods
+            .Where(pod => !pod.IsTerminating && LastCopy.IsOfAnotherCluster(view, pod.Pod.Spec))
+            .ToList();
         var shards = RolloutState.Of(view).Shards;
 
         // Change one StatefulSet's template per reconcile: such a step is skipped if any other StatefulSet has changed
         // since planning, so a second one would not run.
-        var templates = shards.Where(shard => IsCopy(view, shard.Set.Spec!.Template.Spec)).ToList();
-        var pods = from pod in copies.Except(kept)
+        var templates =
+            shards.Where(shard => LastCopy.IsOfAnotherCluster(view, shard.Set.Spec!.Template.Spec)).ToList();
+        var pods = from pod in copies
                    where !pod.IsBeingRestored
-                   where shards.Except(templates).Any(shard => shard.Shard == pod.Shard && shard.IsTemplateObserved)
-                   select new DeleteCopiedPod(ObjectReference.Of(pod.Pod));
+                   from shard in shards.Except(templates)
+                   where shard.Shard == pod.Shard && shard.IsTemplateObserved
+                   let request = new ReplacementRequest(shard, pod, ReplacementClass.Lost, Reason)
+                   from step in ReplacementGate.Decide(view, request).Steps.OfType<ReplacePod>()
+                   select new DeleteCopiedPod(step);
         return new RuleResult(
             [.. templates.Take(1).SelectMany(shard => RolloutSteps.ChangeTemplate(view, shard).Steps), .. pods],
             [],
-            [.. kept.Select(Refuse)]);
+            [.. copies.Where(pod => LastCopy.MayBeInCopiedPod(view, pod)).Select(Refuse)]);
     }
-
-    static bool IsCopy(ClusterView view, V1PodSpec? pod) =>
-        PodOrigin.Of(pod, view.Observation.Key) is { } origin
-        && origin != new PodOrigin(view.Observation.ServersUid, IsFromHere: true);
-
-    /// <summary>
-    /// Whether deleting a pod that a Kubernetes backup tool restored could lose keys that are only in memory. A pod
-    /// copied from another namespace has no slots, and so no keys.
-    /// </summary>
-    static bool MayHaveKeysInMemory(ClusterView view, PodObservation pod) =>
-        pod.IsRunning
-        && !(view.HasVolume(pod) && RedisConfig.IsAppendOnly(view.Spec))
-        && PodOrigin.Of(pod.Pod.Spec, view.Observation.Key)!.IsFromHere;
 
     static Refusal Refuse(PodObservation pod) => new(
         "PodOfEarlierCluster",
@@ -58,8 +52,10 @@ public static class ReplaceCopiedPods
 /// Deletes a pod that a Kubernetes backup tool copied from another cluster, before its preStop hook can ask that
 /// original cluster to fail over.
 /// </summary>
-public sealed record DeleteCopiedPod(ObjectReference Pod) : IObjectStep, IRepair
+public sealed record DeleteCopiedPod(ReplacePod Allowed) : IObjectStep, IRepair
 {
+    ObjectReference Pod => new(Allowed.Namespace, Allowed.Name, Allowed.Uid);
+
     /// <summary>
     /// Deletes the pod only after the ConfigMap is updated: one restored from a Kubernetes backup still has the
     /// original cluster's bus port.

@@ -16,22 +16,16 @@ public static class ReplaceHungStarts
     /// </summary>
     static readonly TimeSpan HangTimeout = TimeSpan.FromMinutes(2);
 
-    public static RuleResult Plan(ClusterView view) => view.Spec.Update.Paused ? RuleResult.Nothing : RuleResult.Of(
-    [
-        .. from shard in RolloutState.Of(view).Shards
-           from pod in shard.Pods
-           where Hangs(view, pod) && PodTemplates.StampOf(pod.Pod.Metadata) == shard.LiveStamp
-           where view.HasVolume(pod) || !ReplaceStuckPods.MayHaveFiles(view, shard, pod)
-           select RolloutSteps.Replace(view, shard, pod) with { Reason = "its server has hung since it restarted" },
-    ]);
+    public static RuleResult Plan(ClusterView view) => RuleResult.Join(
+        from shard in RolloutState.Of(view).Shards
+        from pod in shard.Pods
+        where Hangs(view, pod) && PodTemplates.StampOf(pod.Pod.Metadata) == shard.LiveStamp
+        select ReplacementGate.Decide(
+            view, new(shard, pod, ReplacementClass.Broken, "its server has hung since it restarted")));
 
-    /// <summary>
-    /// Whether a restarted server hangs: it accepts connections but does not reply. It has passed no probe since the
-    /// restart, so it has taken no write.
-    /// </summary>
     static bool Hangs(ClusterView view, PodObservation pod) =>
-        pod is { Server: null, IsTerminating: false, IsRunning: true, Restarts: > 0, Container.Started: false }
-        && pod.IsUnresponsive
+        !pod.IsTerminating
+        && LastCopy.HangsSinceRestart(pod)
         && view.Observation.At - pod.StartedAt > HangTimeout
         && view.Observation.FindNode(pod.NodeName) is { IsReady: true };
 }

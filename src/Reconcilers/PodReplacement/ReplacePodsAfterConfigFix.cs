@@ -21,15 +21,12 @@ public static class ReplacePodsAfterConfigFix
     /// <summary>How soon the server of a new, empty cluster must respond, or else it counts as hung.</summary>
     static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
 
-    public static RuleResult Plan(ClusterView view) => view.Spec.Update.Paused ? RuleResult.Nothing : RuleResult.Of(
-    [
-        .. from shard in RolloutState.Of(view).Shards
-           from pod in shard.Pods
-           where pod is { Server: null, IsTerminating: false }
-           where FailsToStart(view, shard, pod) || AreFilesAboutToChange(view)
-           from step in PlanPod(view, shard, pod)
-           select step,
-    ]);
+    public static RuleResult Plan(ClusterView view) => RuleResult.Join(
+        from shard in RolloutState.Of(view).Shards
+        from pod in shard.Pods
+        where pod is { Server: null, IsTerminating: false }
+        where FailsToStart(view, shard, pod) || AreFilesAboutToChange(view)
+        select PlanPod(view, shard, pod));
 
     static bool FailsToStart(ClusterView view, ShardRollout shard, PodObservation pod) =>
         pod is { HasExited: true, Restarts: >= RestartThreshold } || HangsInNewCluster(view, shard, pod);
@@ -53,7 +50,7 @@ public static class ReplacePodsAfterConfigFix
             || MemberAnnotation.ReadAll(shard.Set).All(annotation =>
                 annotation.PodUid != pod.Uid || pod.HasExitedSince(annotation.Restarts)));
 
-    static IEnumerable<IStep> PlanPod(ClusterView view, ShardRollout shard, PodObservation pod)
+    static RuleResult PlanPod(ClusterView view, ShardRollout shard, PodObservation pod)
     {
         // Record the restart count and the hash of the config files with which the server fails. If the files changed,
         // one more failed start is not recorded: it may have read the old ones, as a kubelet takes a minute to sync.
@@ -63,15 +60,17 @@ public static class ReplacePodsAfterConfigFix
         {
             var what = $"record the files of {pod.Name}, which does not answer";
             var annotation = FailedStart.Annotation.To(new(pod.Restarts, HashOfFiles(view)));
-            return [new AnnotatePod(ObjectReference.Of(pod.Pod), annotation, what, new(StepResult.Done, what))];
+            return RuleResult.Of(
+                [new AnnotatePod(ObjectReference.Of(pod.Pod), annotation, what, new(StepResult.Done, what))]);
         }
 
         // Replace the pod only if it would get the same template again. A newer one may still be on trial in one pod.
         var isSameTemplate = PodTemplates.StampOf(pod.Pod.Metadata) == shard.LiveStamp;
         var isCorrected = FailsToStart(view, shard, pod) && files != HashOfFiles(view);
-        return isCorrected && isSameTemplate && ReplaceStuckPods.HasNothingToLose(view, shard, pod)
-            ? [RolloutSteps.Replace(view, shard, pod) with { Reason = "it does not start, and its files have changed" }]
-            : [];
+        return isCorrected && isSameTemplate
+            ? ReplacementGate.Decide(
+                view, new(shard, pod, ReplacementClass.Broken, "it does not start, and its files have changed"))
+            : RuleResult.Nothing;
     }
 
     /// <summary>

@@ -24,14 +24,8 @@ public static class ReplacePodsWithoutModules
             let rollout = RolloutState.Of(view).Find(member.Shard)
             where rollout?.Outdated.Contains(member.Pod) == true
             select (Shard: rollout, member.Pod);
-        if (due.FirstOrDefault() is not ({ } shard, var pod) || view.Spec.Update.Paused
-            || RefuseTemplate.Refuse(view) is not null || RefuseLessMemory.RefusePods(view) is not null)
-        {
-            return RuleResult.Nothing;
-        }
-
-        return !shard.IsTemplateCurrent ? RolloutSteps.ChangeTemplate(view, shard)
-            : shard.IsTemplateObserved ? RuleResult.Of([RolloutSteps.Replace(view, shard, pod)])
+        return due.FirstOrDefault() is ({ } shard, var pod)
+            ? RolloutSteps.UpdateBroken(view, shard, [pod])
             : RuleResult.Nothing;
     }
 }

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Encryption;
+using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
@@ -17,8 +18,10 @@ public static class ReplaceWrongPortReplicas
 
     public static RuleResult Plan(ClusterView view)
     {
+        // A replica whose link is broken comes first, as one that is in sync has to wait for it.
         if (TlsState.Of(view) is not { Config: { } config, IsUniform: true } tls
-            || view.Members.FirstOrDefault(TlsState.ReplicatesFromWrongPort) is not { } replica
+            || view.Members.Where(TlsState.ReplicatesFromWrongPort).MinBy(one => ServerHealth.IsServing(view, one))
+                is not { } replica
             || TlsState.IsEncrypted(replica) != tls.StartsEncrypted
             || RolloutState.Of(view).Find(replica.Shard) is not { } shard)
         {
@@ -27,22 +30,17 @@ public static class ReplaceWrongPortReplicas
 
         var reason = $"{replica} still copies from port {replica.Server.Info.MasterPort}";
         var isOverdue = view.Observation.At - config.Since > GossipGracePeriod;
-        if (isOverdue && view.Spec.Update.Paused)
-        {
-            return RuleResult.Refuse(
-                "UpdatePaused", $"{reason}. Its pod is replaced when spec.update.paused is false");
-        }
-
         var isClusterStable = view is { IsFormed: true, AllAgreeOnRoles: true, Unreachable.Count: 0 }
             && view.Members.All(member => !member.Pod.IsTerminating)
             && view.Members.All(member => member.Pod.IsServerReady || TlsState.ReplicatesFromWrongPort(member))
             && view.ShortestUptime > GossipGracePeriod;
-        var mayHaveDamagedAof = view.MembersOf(replica.Shard).Any(member => AofRepair.IsDue(view, member));
-        var mayBeLastCopy = replica.Server.HoldsKeys && view.MasterOf(replica.Shard)?.Server.HoldsKeys != true;
-        var isDue = isClusterStable && isOverdue && !mayHaveDamagedAof && !mayBeLastCopy;
-        return new RuleResult(
-            isDue ? [RolloutSteps.Replace(view, shard, replica.Pod) with { Reason = reason }] : [],
-            [new Wait("Encrypting", reason, TimeSpan.FromSeconds(1))],
-            []);
+        var plan = isOverdue && (isClusterStable || ReplacementGate.IsPaused(view))
+            ? ReplacementGate.Decide(view, new(shard, replica.Pod, ReplacementClass.Needed, reason))
+            : RuleResult.Nothing;
+
+        // This wait blocks other changes, so it must not accompany a refusal whose remedy is such a change.
+        return plan.Refusals is []
+            ? plan with { Waits = [.. plan.Waits, new Wait("Encrypting", reason, TimeSpan.FromSeconds(1))] }
+            : plan;
     }
 }

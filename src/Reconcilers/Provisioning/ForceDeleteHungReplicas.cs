@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -25,7 +26,11 @@ public static class ForceDeleteHungReplicas
                where pod is { IsTerminating: true, Server: null } && pod.Shard < view.Spec.Shards
                let master = view.MasterOf(pod.Shard)
                where master is not null && HasLastCopy(view, master) && IsUnresponsive(view, pod, master)
-               select new ForceDeleteReplica(ObjectReference.Of(pod.Pod), master.Pod.Name),
+               let shard = RolloutState.Of(view).Find(pod.Shard)
+               where shard is not null
+               let request = new ReplacementRequest(shard, pod, ReplacementClass.Lost, "it is stuck terminating")
+               from step in ReplacementGate.Decide(view, request).Steps.OfType<ReplacePod>()
+               select new ForceDeleteReplica(step, master.Pod.Name),
         ]);
 
     static bool HasLastCopy(ClusterView view, Member master) =>
@@ -47,8 +52,10 @@ public static class ForceDeleteHungReplicas
 
 /// <summary>Force-deletes a terminating replica's pod, so that its StatefulSet creates the next one.</summary>
 /// <param name="Master">The name of the master's pod, which waits for the new replica.</param>
-public sealed record ForceDeleteReplica(ObjectReference Pod, string Master) : IObjectStep, IRepair
+public sealed record ForceDeleteReplica(ReplacePod Allowed, string Master) : IObjectStep, IRepair
 {
+    ObjectReference Pod => new(Allowed.Namespace, Allowed.Name, Allowed.Uid);
+
     public StepLabel Label => new("release-pod", Pod.Name);
 
     public string Description => $"force-delete {Pod}, which is stuck terminating, so that it can be replaced";

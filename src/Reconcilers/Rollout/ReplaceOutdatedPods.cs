@@ -15,7 +15,7 @@ public static class ReplaceOutdatedPods
 {
     const string Updating = "Updating";
 
-    /// <summary>The requeue delay in case a watch event is lost. StatefulSets normally react in milliseconds.</summary>
+    /// <summary>The requeue delay in case a watch event is lost.</summary>
     static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(2);
 
     /// <summary>
@@ -41,7 +41,10 @@ public static class ReplaceOutdatedPods
         }
 
         var turns = RolloutState.Of(view).Shards
-            .Select(shard => (Rollout: shard, WhyUnready: WhyUnready(view, shard), Full: FindFullVolume(view, shard)))
+            .Select(shard => (
+                Rollout: shard,
+                WhyUnready: WhyUnready(view, shard),
+                Full: ReplacementGate.WaitForDiskSpace(view, shard)))
             .Where(turn => turn.Rollout.NeedsUpdate || turn.WhyUnready is not null)
             .ToList();
 
@@ -62,10 +65,10 @@ public static class ReplaceOutdatedPods
             .Select(turn => turn switch
             {
                 { Rollout.NeedsUpdate: false } => Wait(turn.WhyUnready!, view.GossipInterval),
-                { Full: { } full } => WaitForDiskSpace(view, full),
+                { Full: { } full } => full,
                 _ => PlanShard(view, turn.Rollout),
             })
-            .Concat(postponed.Select(turn => WaitForDiskSpace(view, turn.Full!))));
+            .Concat(postponed.Select(turn => turn.Full!)));
     }
 
     /// <summary>
@@ -130,12 +133,6 @@ public static class ReplaceOutdatedPods
             return RolloutSteps.ChangeTemplate(view, shard, others);
         }
 
-        if (!shard.IsTemplateObserved)
-        {
-            return Wait(
-                $"the StatefulSet controller has not seen the pod template of shard {shard.Shard} yet", RequeueDelay);
-        }
-
         // Replicas do not know which slots are migrating, so none may be promoted meanwhile.
         var members = view.MembersOf(shard.Shard).ToList();
         if (members.Find(member => member.Server.IsMovingSlots) is { } moving)
@@ -167,132 +164,44 @@ public static class ReplaceOutdatedPods
         // over to a ready replica, and is then the first replica to be replaced.
         if (replica is { Pod.IsReady: true } && outdated.Contains(master) && !master.Pod.IsReady)
         {
-            return HasNothingToHandOver(master)
-                ? Replace(view, shard, master.Pod)
-                : RolloutSteps.HandOver(view, shard, master, members.Where(member => member.Pod.IsReady));
+            return Request(view, shard, master, [.. members.Where(member => member.Pod.IsReady)]);
         }
 
+        // The other members must be ready, which proves the template. But two unready pods of the old template do not
+        // wait for each other, as that template may be the cause.
         var next = replica ?? master;
-        var reason = members.Where(member => member.Id != next.Id)
-            .Select(member => WhyBlocked(view, shard, master, next, member))
+        var reason = members.Where(other => other.Id != next.Id && (next.Pod.IsReady || shard.IsCurrent(other.Pod)))
+            .Select(other => WhyUnready(view, shard, other))
             .FirstOrDefault(reason => reason is not null);
         return reason is not null ? Wait(reason, view.GossipInterval)
-            : replica is not null ? PlanReplica(view, shard, master, replica)
+            : replica is not null ? Request(view, shard, replica)
             : PlanMaster(view, shard, master, members);
     }
-
-    /// <summary>Replaces a replica, unless it is in sync and the master lacks memory to fork for a full sync.</summary>
-    static RuleResult PlanReplica(ClusterView view, ShardRollout shard, Member master, Member replica) =>
-        !replica.Server.IsInSync || ForkHeadroom.DescribeShortage(master) is not { } lack
-            ? Replace(view, shard, replica.Pod)
-            : RaiseMasterMemory.Find(master, shard.SharedTemplate) is { } growth ? RuleResult.Of([growth])
-            : RuleResult.Refuse("NoMemoryForFork", $"{replica} is not replaced ({shard.Reason}), as {lack}");
-
-    /// <summary>
-    /// Returns why <paramref name="other"/> keeps <paramref name="next"/> from being replaced, or null. The other
-    /// member must be ready and, if a replica, have all data. If both are unready and have the old template, it only
-    /// has to serve: the template may be the cause, and they would wait for each other forever.
-    /// </summary>
-    static string? WhyBlocked(ClusterView view, ShardRollout shard, Member master, Member next, Member other)
-    {
-        var hasToBeReady = next.Pod.IsReady || shard.IsCurrent(other.Pod);
-        if (hasToBeReady && WhyUnready(view, shard, other) is { } reason)
-        {
-            return reason;
-        }
-
-        if (!ServerHealth.IsServing(view, other))
-        {
-            return $"{other} does not serve";
-        }
-
-        if (other.Id == master.Id)
-        {
-            return null;
-        }
-
-        // Wait for the AOF: after a crash, this replica has only what is on disk, and may be the last copy. A replica
-        // of the old template is exempt, as it may need the new one to finish, such as for more memory.
-        if (shard.IsCurrent(other.Pod) && other.Server.Info is { IsAofEnabled: true, IsAofBehind: true })
-        {
-            return $"{other} has not written all of its data to its volume yet";
-        }
-
-        var lag = master.Server.Info.MasterOffset - other.Server.Info.ReplicaOffset;
-        return lag <= HandoverLimits.MaxPlannedLag
-            ? null
-            : $"{other} is {lag} bytes behind {master}";
-    }
-
-    /// <summary>Whether the master has no slots and no keys. Redis elects no successor for such a master.</summary>
-    static bool HasNothingToHandOver(Member master) => master.Server is { Slots.IsEmpty: true, HoldsKeys: false };
 
     /// <summary>Updates the master. Normally it only hands over here, and is later replaced as a replica.</summary>
     static RuleResult PlanMaster(ClusterView view, ShardRollout shard, Member master, List<Member> members)
     {
-        if (HasNothingToHandOver(master))
-        {
-            return Replace(view, shard, master.Pod);
-        }
-
         if (view.Spec.ServersPerShard > 1)
         {
             // Normally only an updated replica takes over. But when volumes are added, pod 0 must be replaced first, so
             // if it is the master, no replica is updated yet and any may take over.
             var current = members.FindAll(member => shard.IsCurrent(member.Pod));
             var isFirst = current is [] && AddVolumes.MustWait(view, shard, ordinal: 1);
-            return RolloutSteps.HandOver(view, shard, master, isFirst ? members : current);
+            return Request(view, shard, master, isFirst ? members : current);
         }
 
-        // The spec wants no replicas, but one is left. RemoveReplicas must remove it before the master is updated.
-        if (members.Count > 1)
-        {
-            return RuleResult.Nothing;
-        }
-
-        if (view.HasVolume(master.Pod) && master.Server.Info is { IsAofEnabled: true, IsAofWriteOk: true } info)
-        {
-            return info.IsAofBehind
-                ? Wait($"{master} has not written all of its data to its volume yet", view.GossipInterval)
-                : Replace(view, shard, master.Pod);
-        }
-
-        return RuleResult.Refuse(
-            "WouldLoseKeys",
-            $"replacing {master} ({shard.Reason}) would lose its keys: "
-            + "it has no replica and no append-only file on a volume. "
-            + "Set spec.replicasPerShard to 1, which can be undone afterwards, or revert the change");
+        // If the spec wants no replicas but one is left, RemoveReplicas must remove it before the master is updated.
+        return members.Count > 1 && LastCopy.HasToHandOver(view, master)
+            ? RuleResult.Nothing
+            : Request(view, shard, master);
     }
 
-    /// <summary>Returns a member whose volume is full, or was full and may have a damaged AOF; else null.</summary>
-    static Member? FindFullVolume(ClusterView view, ShardRollout shard) => (
-        from member in view.MembersOf(shard.Shard)
-        let isFull = view.HasVolume(member.Pod) && member.Server.Volume == VolumeLevel.Full
-        where (isFull || AofRepair.IsDue(view, member)) && !GetsNewVolume(shard, member)
-        orderby isFull descending
-        select member).FirstOrDefault();
-
-    /// <summary>
-    /// Whether a member's full volume is about to be replaced, and so need not block the rolling update. False for a
-    /// master if a replica with free space would lose its volume first, as that may hold the shard's only intact AOF.
-    /// </summary>
-    static bool GetsNewVolume(ShardRollout shard, Member full) => shard.VolumeReplacementOf(full.Pod) is not null
-        && !(full.Server.IsMaster
-            && shard.VolumeReplacements.Any(other =>
-                other.Pod.Server is { IsMaster: false, Volume: VolumeLevel.Normal }));
-
-    static RuleResult Replace(ClusterView view, ShardRollout shard, PodObservation pod) =>
-        shard.VolumeReplacementOf(pod) is { } replacement
-            ? RolloutSteps.ReplaceWithVolume(view, shard, replacement, shard.Reason)
-            : RuleResult.Of([RolloutSteps.Replace(view, shard, pod)]);
-
-    static RuleResult WaitForDiskSpace(ClusterView view, Member full)
-    {
-        var why = $"no pod of shard {full.Shard} is replaced: " + (full.Server.Volume == VolumeLevel.Full
-            ? $"the volume of {full} is at least 95 % full or cannot be written to; raise spec.storage.size"
-            : $"the volume of {full} was full, and its append-only file has not been rewritten yet");
-        return RuleResult.Of(new Wait("VolumeFull", why, view.GossipInterval) { IsLocal = true });
-    }
+    static RuleResult Request(ClusterView view, ShardRollout shard, Member member, List<Member>? successors = null) =>
+        ReplacementGate.Decide(view, new(shard, member.Pod, ReplacementClass.Needed, shard.Reason)
+        {
+            Volume = shard.VolumeReplacementOf(member.Pod),
+            Successors = successors,
+        });
 
     static RuleResult Wait(string message, TimeSpan requeueAfter) =>
         RuleResult.Of(new Wait(Updating, message, requeueAfter));

@@ -8,7 +8,8 @@ namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
 /// Evicts or deletes a pod, so that its StatefulSet recreates it from the current template. The server's role is
-/// rechecked right before, and a replica that has become a master is left alone (law 2).
+/// rechecked right before, and a replica that has become a master is left alone (law 2). Only
+/// <see cref="ReplacementGate"/> creates this step.
 /// </summary>
 /// <param name="Uid">The pod's UID. A newer pod of the same name is left alone.</param>
 /// <param name="ResourceVersion">

@@ -1,5 +1,4 @@
 using Slotwise.Entities.Validation;
-using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
@@ -30,27 +29,13 @@ public static class ReplaceStuckPods
             .ToList();
         var hasCanary = view.Observation.WasFormed && rollout.Shards.Any(shard => IsRunningCanary(view, shard));
         var refusals = hasCanary || rollout.Shards.Any(shard => shard.NeedsUpdate) ? Explain(view) : [];
-        if (view.Spec.Update.Paused && view.Observation.WasFormed)
+        if (ReplacementGate.IsPaused(view))
         {
             return RuleResult.Of([.. refusals, .. stuck.Take(1).Select(RefuseWhilePaused)]);
         }
 
-        if (RefuseTemplate.Refuse(view) is not null)
-        {
-            return RuleResult.Of(refusals);
-        }
-
-        var lacksMemory = RefuseLessMemory.RefusePods(view) is not null;
-        if (lacksMemory)
-        {
-            // The new memory limit is too low for existing keys, so update only shards that never had any. Once such a
-            // shard starts, it takes over slots, which relieves the others.
-            stuck.RemoveAll(shard => !NeverHadSlots(shard) || !shard.Pods.All(pod => pod.NeverStarted));
-        }
-
-        var incompatible = lacksMemory
-            ? []
-            : rollout.Shards.SelectMany(shard => ReplaceIncompatibleReplicas(view, shard));
+        stuck.RemoveAll(shard => ReplacementGate.IsTemplateRefused(view, shard));
+        var incompatible = rollout.Shards.SelectMany(shard => ReplaceIncompatibleReplicas(view, shard));
         var steps = SelectEligible(view, stuck, hasCanary).SelectMany(shard => PlanShard(view, shard));
         steps = stuck.Count == 0 ? steps : steps.Take(SpecSizeLimits.MaxStatefulSetWrites(view.Spec));
         return new RuleResult([.. steps, .. incompatible], [], refusals);
@@ -80,7 +65,7 @@ public static class ReplaceStuckPods
 
         // A running server may be unreachable while a sidecar fails, and have keys only in memory. So a start problem
         // alone gets its pod deleted only if the shard never had slots.
-        var isHarmless = pod.IsRunning ? NeverHadSlots(shard) : HasNothingToLose(view, shard, pod);
+        var isHarmless = pod.IsRunning ? shard.NeverHadSlots : !LastCopy.MayBeInSilentPod(view, shard, pod);
         var failsToStart = pod.StartProblem is not null && isHarmless;
         var isStuckCreating = pod is { NeverStarted: true, NodeName.Length: > 0 } && AgeOf(view, pod) > CreationTimeout;
         return failsToStart || isStuckCreating || IsFailedCanary(view, shard, pod) || IsLeavingMesh(view, shard, pod);
@@ -92,32 +77,9 @@ public static class ReplaceStuckPods
     /// </summary>
     static bool IsLeavingMesh(ClusterView view, ShardRollout shard, PodObservation pod) =>
         pod is { IsRunning: true, IsLoading: false, IsAtGate: false }
-        && (NeverHadSlots(shard) || view.IsFormed)
+        && (shard.NeverHadSlots || view.IsFormed)
         && ServiceMesh.Of(view.Observation.Cluster, pod.Pod) is { } mesh
         && mesh.IsDisabledBy(view.Observation.Cluster, shard.SharedTemplate.Metadata!);
-
-    /// <summary>Whether the shard never had slots: its <c>members</c> annotation would list any slot owner.</summary>
-    static bool NeverHadSlots(ShardRollout shard) => MemberAnnotation.ReadAll(shard.Set).Count == 0;
-
-    /// <summary>
-    /// Whether a pod whose server is not running can be deleted without losing data. A cluster that was never formed
-    /// has no data yet.
-    /// </summary>
-    internal static bool HasNothingToLose(ClusterView view, ShardRollout shard, PodObservation pod) =>
-        !view.Observation.WasFormed
-        || pod.NeverStarted
-        || view.HasVolume(pod)
-        || view.MasterOf(shard.Shard) is not null
-        || (HasNoKeysInMemory(shard) && !MayHaveFiles(view, shard, pod));
-
-    static bool HasNoKeysInMemory(ShardRollout shard) =>
-        shard.Pods.All(pod => pod.HasExited || pod.NeverStarted || pod.Server is { HoldsKeys: false });
-
-    /// <summary>Whether a pod without a volume may have an AOF or RDB file, which its deletion would destroy.</summary>
-    internal static bool MayHaveFiles(ClusterView view, ShardRollout shard, PodObservation pod) =>
-        MemberAnnotation.ReadAll(shard.Set).Any(annotation => annotation.PodUid == pod.Uid)
-        && ConfigState.Of(view) is var config
-        && (config.StartupValue("appendonly") != "no" || config.StartupValue("save") != "");
 
     /// <summary>
     /// Whether no server has started with this pod's template, while the shard's master works with another template.
@@ -224,23 +186,13 @@ public static class ReplaceStuckPods
 
     static IEnumerable<IStep> PlanShard(ClusterView view, ShardRollout shard)
     {
-        if (!shard.IsTemplateCurrent)
-        {
-            return RolloutSteps.ChangeTemplate(view, shard).Steps;
-        }
-
-        if (!shard.IsTemplateObserved)
-        {
-            return [];
-        }
-
         // Until a server has started with the new template, replace only one pod. The others may just be in a crash
         // backoff and recover, but would never come back if the new image is bad.
         var mayTakeAll = !view.Observation.WasFormed
             || RolloutState.Of(view).HasStarted(shard.Stamp)
             || shard.Pods.Any(pod => shard.IsCurrent(pod) && !pod.NeverStarted);
         var stuck = shard.Pods.Where(pod => IsStuck(view, shard, pod)).OrderByDescending(pod => pod.NeverStarted);
-        return (mayTakeAll ? stuck : stuck.Take(1)).Select(pod => RolloutSteps.Replace(view, shard, pod));
+        return RolloutSteps.UpdateBroken(view, shard, mayTakeAll ? stuck : stuck.Take(1)).Steps;
     }
 
     /// <summary>
@@ -262,11 +214,8 @@ public static class ReplaceStuckPods
             && !member.Pod.IsTerminating
             && member.Server.Myself.MasterId == master.Id
             && !member.Server.IsInSync
-            && member.Version?.CanReplicate(version) == false).ToList();
-        return incompatible.Count == 0 ? []
-            : !shard.IsTemplateCurrent ? RolloutSteps.ChangeTemplate(view, shard).Steps
-            : shard.IsTemplateObserved ? incompatible.Select(member => RolloutSteps.Replace(view, shard, member.Pod))
-            : [];
+            && member.Version?.CanReplicate(version) == false).Select(member => member.Pod).ToList();
+        return incompatible is [] ? [] : RolloutSteps.UpdateBroken(view, shard, incompatible).Steps;
     }
 
     static TimeSpan? AgeOf(ClusterView view, PodObservation pod) =>

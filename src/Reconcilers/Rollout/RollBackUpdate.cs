@@ -18,37 +18,38 @@ public static class RollBackUpdate
     public static RuleResult Plan(ClusterView view) =>
         view.Spec.Update.Paused || !view.Observation.WasFormed || InvalidSpec.Of(view).Count > 0
             ? RuleResult.Nothing
-            : RuleResult.Of([.. RolloutState.Of(view).Shards.SelectMany(shard => Plan(view, shard))]);
+            : RuleResult.Join(RolloutState.Of(view).Shards.Select(shard => Plan(view, shard)));
 
-    static IEnumerable<IStep> Plan(ClusterView view, ShardRollout shard)
+    static RuleResult Plan(ClusterView view, ShardRollout shard)
     {
         if (FailedUpdate.Annotation.IsOn(shard.Set) && IsObsolete(view, shard))
         {
-            var purpose = $"forget the failed update of shard {shard.Shard}";
-            return [new ChangeStatefulSet(ObjectReference.Of(shard.Set), [FailedUpdate.Annotation.Removal], purpose)];
+            return Forget(shard, "the failed update", FailedUpdate.Annotation.Removal);
         }
 
         // Forget the rollback target once the new template has worked, so that a later pod failure is not rolled back.
         var hasWorkingTemplate = ShardAnnotations.WorkingTemplate.IsOn(shard.Set);
         if (hasWorkingTemplate && shard.IsTemplateCurrent && RolloutState.Of(view).HasStarted(shard.Stamp))
         {
-            var purpose = $"forget the former pod template of shard {shard.Shard}";
-            var removal = ShardAnnotations.WorkingTemplate.Removal;
-            return [new ChangeStatefulSet(ObjectReference.Of(shard.Set), [removal], purpose)];
+            return Forget(shard, "the former pod template", ShardAnnotations.WorkingTemplate.Removal);
         }
 
         if (shard.LiveStamp != shard.Stamp)
         {
             var isRolledBack = FailedUpdate.Annotation.IsOn(shard.Set) && FailedUpdate.Of(view) is not null;
-            return isRolledBack && shard.IsTemplateObserved ? ReplaceCanaries(view, shard) : [];
+            return isRolledBack ? ReplaceCanaries(view, shard) : RuleResult.Nothing;
         }
 
         return (shard.NeedsUpdate || hasWorkingTemplate)
             && (FailedUpdate.Of(view) ?? FindFailure(view, shard)) is { } failure
             && (FindRunningTemplate(view, shard) ?? FindRecordedTemplate(shard)) is { } working
-                ? [new RestoreTemplate(RolloutSteps.BuildSet(view, shard), shard.Set.Metadata, working, failure)]
-                : [];
+                ? RuleResult.Of(
+                    [new RestoreTemplate(RolloutSteps.BuildSet(view, shard), shard.Set.Metadata, working, failure)])
+                : RuleResult.Nothing;
     }
+
+    static RuleResult Forget(ShardRollout shard, string what, params AnnotationChange[] removals) => RuleResult.Of(
+        [new ChangeStatefulSet(ObjectReference.Of(shard.Set), removals, $"forget {what} of shard {shard.Shard}")]);
 
     /// <summary>
     /// Whether a server with this pod template hash responds, in a pod that neither fails nor is stuck unready.
@@ -144,32 +145,25 @@ public static class RollBackUpdate
             }
             : null;
 
-    static IEnumerable<IStep> ReplaceCanaries(ClusterView view, ShardRollout shard) =>
+    static RuleResult ReplaceCanaries(ClusterView view, ShardRollout shard) => RuleResult.Join(
         from pod in shard.Pods
         where shard.Stamps.Of(pod.Pod.Metadata) == shard.Stamp
         where pod is { IsTerminating: false, IsBeingRestored: false }
-        from step in ReplaceCanary(view, shard, pod)
-        select step;
+        select ReplacementGate.Decide(view, new(shard, pod, ReplacementClass.Broken, RestoreTemplate.Reason)
+        {
+            Successors = FindSuccessors(view, shard),
+        }));
 
     /// <summary>
-    /// Replaces the pod that failed with the new template, unless a terminating master needs it to take over. If the
-    /// pod is itself the master, it hands over first.
+    /// Returns the servers that may take over if the failed pod is the master. Only a server of the same version can,
+    /// and can then be replicated by the rolled-back pod.
     /// </summary>
-    static IEnumerable<IStep> ReplaceCanary(ClusterView view, ShardRollout shard, PodObservation canary)
-    {
-        var master = view.MasterOf(shard.Shard);
-        if (master?.Pod == canary)
-        {
-            // The failed pod is the master, so promote a replica before rolling it back. Only a server of the same
-            // version can take over, and then be replicated by the rolled-back pod.
-            var successors = view.MembersOf(shard.Shard).Where(member =>
-                member.Pod.IsReady && RequestedHandovers.FindObjection(master, member) is null);
-            return RolloutSteps.HandOver(view, shard, master, successors).Steps;
-        }
-
-        var isSafe = master is null
-            ? !canary.IsRunning && ReplaceStuckPods.HasNothingToLose(view, shard, canary)
-            : !master.Pod.IsTerminating || canary.Server is not { IsInSync: true };
-        return isSafe ? [RolloutSteps.Replace(view, shard, canary) with { Reason = RestoreTemplate.Reason }] : [];
-    }
+    static List<Member> FindSuccessors(ClusterView view, ShardRollout shard) =>
+    [
+        .. from member in view.MembersOf(shard.Shard)
+           where member.Pod.IsReady
+               && view.MasterOf(shard.Shard) is { } master
+               && RequestedHandovers.FindObjection(master, member) is null
+           select member,
+    ];
 }

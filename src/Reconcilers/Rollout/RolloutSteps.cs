@@ -6,7 +6,7 @@ using Slotwise.Reconcilers.Volumes;
 
 namespace Slotwise.Reconcilers.Rollout;
 
-/// <summary>Builds the steps that replace pods. Each step first checks that the new pods would be admitted.</summary>
+/// <summary>Builds the steps that precede a replacement. Each first checks that new pods would be admitted.</summary>
 public static class RolloutSteps
 {
     /// <summary>
@@ -72,61 +72,11 @@ public static class RolloutSteps
         return plan.Steps is [Handover step] ? plan with { Steps = [step with { ReplacementPod = successor }] } : plan;
     }
 
-    /// <summary>Replaces a pod with its volume, or reports why that volume must stay.</summary>
-    public static RuleResult ReplaceWithVolume(
-        ClusterView view, ShardRollout shard, VolumeReplacement pending, string reason)
-    {
-        var (pod, claim, verdict) = (pending.Pod, pending.Claim, pending.Decide(view));
-        if (verdict != DeletionVerdict.Allowed)
-        {
-            return ClaimDeletion.RequestConsent(verdict, pending) is { } refusal
-                ? RuleResult.Of([refusal])
-                : RuleResult.Of(WaitForCopy(view, pending));
-        }
-
-        var replacement = Replace(view, shard, pod);
-        var step = replacement with
-        {
-            Reason = reason,
-            Claim = claim?.Metadata,
-            SurvivingCopy = SurvivingCopy.Find(view, pod),
-            IsForced = IsOnLostNode(view, pod),
-            Successor = replacement.Successor! with { HasNewClaim = claim is not null },
-        };
-        return RuleResult.Of([step]);
-    }
-
-    public static bool IsOnLostNode(ClusterView view, PodObservation pod) =>
-        pod.NodeName.Length > 0 && view.Observation.FindNode(pod.NodeName) is not { IsReady: true };
-
-    /// <summary>Returns the step that evicts or deletes a pod, so that its StatefulSet recreates it.</summary>
-    public static ReplacePod Replace(ClusterView view, ShardRollout shard, PodObservation pod)
-    {
-        var member = view.Members.FirstOrDefault(member => member.Pod == pod);
-        var version = member is null ? pod.Pod.Metadata.ResourceVersion : null;
-        return new ReplacePod(
-            view.Observation.Key.Namespace, pod.Name, pod.Uid, version, member?.MemberRef, shard.Reason)
-        {
-            Successor = new PodAdmissionCheck(ObjectReference.Of(shard.Set), pod.Name),
-
-            // Delete the pod instead of evicting it while a scale-down has left surplus pods, as the
-            // PodDisruptionBudget counts those too. A shard without replicas has no budget.
-            DisruptionBudget = member is not null
-                && pod.IsReady
-                && view.Spec.ReplicasPerShard > 0
-                && shard.Set.Spec?.Replicas <= view.Spec.ServersPerShard
-                    ? shard.Set.Metadata.Name
-                    : null,
-        };
-    }
-
-    static Wait WaitForCopy(ClusterView view, VolumeReplacement pending) => new(
-        "AwaitingWholeCopy",
-        $"{pending.Pod.Name} may have the last copy of some keys. It is replaced ({pending.Reason}) when another pod "
-        + $"leads shard {pending.Pod.Shard}, all slots are served, and none of its slots is being moved. "
-        + "If every disk of a shard is gone for good, see AwaitingWholeCopy in docs/conditions.md",
-        view.GossipInterval)
-    {
-        IsLocal = true,
-    };
+    /// <summary>Gives a shard the desired pod template, and then asks to replace its broken pods.</summary>
+    public static RuleResult UpdateBroken(ClusterView view, ShardRollout shard, IEnumerable<PodObservation> pods) =>
+        shard.IsTemplateCurrent
+            ? RuleResult.Join(pods.Select(pod =>
+                ReplacementGate.Decide(view, new(shard, pod, ReplacementClass.Broken, shard.Reason))))
+            : ReplacementGate.IsPaused(view) || ReplacementGate.IsTemplateRefused(view, shard) ? RuleResult.Nothing
+            : ChangeTemplate(view, shard);
 }

@@ -75,6 +75,9 @@ public sealed record ShardRollout(
             ?? RolloutReason.Unknown
         : RolloutReason.Describe(DiskRequest.Without(Set.Spec!.Template, SharedTemplate), SharedTemplate));
 
+    /// <summary>Whether the shard never had slots: its <c>members</c> annotation would list any slot owner.</summary>
+    public bool NeverHadSlots => MemberAnnotation.ReadAll(Set).Count == 0;
+
     /// <summary>Whether the pod's server responds, or has ever been recorded as a member.</summary>
     public bool HasServed(PodObservation pod) =>
         pod.Server is not null || MemberAnnotation.ReadAll(Set).Any(annotation => annotation.PodUid == pod.Uid);

@@ -21,24 +21,26 @@ public static class ReplaceVolumesOfBrokenPods
         var broken = shard.VolumeReplacements.Where(replacement => IsBroken(view, replacement)).ToList();
         if (broken.Find(replacement => replacement.Cause != DeletionCause.Storage) is { } urgent)
         {
-            return RolloutSteps.ReplaceWithVolume(view, shard, urgent, urgent.Reason);
+            return Request(urgent, ReplacementClass.Lost);
         }
 
         var failed = broken.Find(replacement => MayBeFailedCanary(view, shard, replacement));
         var isClaimRefused = shard is { LacksPods: true, RecreateReason: not null }
             && ShardAnnotations.PodRefusedSince.IsOn(shard.Set);
         if ((failed is null && !isClaimRefused)
-            || (view.Spec.Update.Paused && view.Observation.WasFormed)
-            || RefuseTemplate.Refuse(view) is not null
-            || RefuseLessMemory.RefusePods(view) is not null
+            || ReplacementGate.IsPaused(view)
+            || ReplacementGate.IsTemplateRefused(view, shard)
             || RefuseVolumeChange.Refuse(view) is not null)
         {
             return RuleResult.Nothing;
         }
 
-        return shard.RecreateReason is not null ? ReplaceStatefulSet.Plan(view, shard)
-            : shard.IsTemplateObserved ? RolloutSteps.ReplaceWithVolume(view, shard, failed!, failed!.Reason)
-            : RuleResult.Nothing;
+        return shard.RecreateReason is not null
+            ? ReplaceStatefulSet.Plan(view, shard)
+            : Request(failed!, ReplacementClass.Broken);
+
+        RuleResult Request(VolumeReplacement volume, ReplacementClass kind) =>
+            ReplacementGate.Decide(view, new(shard, volume.Pod, kind, volume.Reason) { Volume = volume });
     }
 
     /// <summary>Whether the pod is no usable copy of its shard, and is not already going away with its PVC.</summary>
@@ -55,10 +57,10 @@ public static class ReplaceVolumesOfBrokenPods
         {
             var isClaimLeftBehind = replacement.Claim is { Metadata.DeletionTimestamp: null };
             var isDeletedGracefully = pod.Pod.Metadata.DeletionGracePeriodSeconds > 0;
-            return isClaimLeftBehind || (isDeletedGracefully && RolloutSteps.IsOnLostNode(view, pod));
+            return isClaimLeftBehind || (isDeletedGracefully && ReplacementGate.IsOnLostNode(view, pod));
         }
 
-        return !pod.IsReady && (pod.Server is not { IsInSync: true } || RolloutSteps.IsOnLostNode(view, pod));
+        return !pod.IsReady && (pod.Server is not { IsInSync: true } || ReplacementGate.IsOnLostNode(view, pod));
     }
 
     /// <summary>

@@ -2,6 +2,7 @@ using Slotwise.Entities;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.PodReplacement;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Reconcilers.Tests.Rollout;
 using static Slotwise.Reconcilers.Tests.Encryption.GivenTls;
 
 namespace Slotwise.Reconcilers.Tests.PodReplacement;
@@ -22,7 +23,17 @@ public sealed class ReplaceWrongPortReplicasTests
         { "a pod does not answer", Encrypted("6379").Silent("orders-1-1"), Waits },
         { "a pod is being deleted", Encrypted("6379").Server("orders-1-1", server => server.IsTerminating = true), Waits },
         { "a master is not ready", Encrypted("6379").Server("orders-1-0", server => server.IsReady = false), Waits },
-        { "the replica has the only keys", Encrypted("6379").Server("orders-0-0", server => server.Keys = 0), Waits },
+        {
+            "the replica has the only keys",
+            Encrypted("6379").Server("orders-0-0", server => server.Keys = 0),
+            "waits: AwaitingWholeCopy", Waits
+        },
+        { "the master could not fork", Encrypted("6379").NearsLimit("orders-0-0"), "refuses: NoMemoryForFork" },
+        {
+            "the link of the second replica is broken",
+            Encrypted("6379").Server("orders-1-1", server => server.Info["master_link_status"] = "down"),
+            "replace orders-1-1: orders-1-1 still copies from port 6379", Waits
+        },
         { "TLS is off, and replicas still use its port", Copying("6381").StartsWith(new TlsConfig(null, Given.Now.AddMinutes(-1))), Replace + "6381", Waits },
     };
 

@@ -56,6 +56,16 @@ public sealed class BypassTests
         "Redaction Bundle NameCollisions ApplyCredentials:2"));
 
     [Fact]
+    public void Pods_are_deleted_only_by_steps_that_the_gate_has_allowed() => Assert.Empty(Find(
+        @"Delete(Async|Object)<V1Pod>|\.EvictAsync\(",
+        // ReplacePod, and the two steps that need one
+        "ReplacePod:2 ReplaceCopiedPods ForceDeleteHungReplicas",
+        // the namespace is being deleted, so no pod is replaced
+        "DeletedNamespaces",
+        // the CLI: its own pods, and an eviction on the user's behalf
+        "HelperPod ReplayPod RestartRun"));
+
+    [Fact]
     public void No_fact_is_taken_from_a_sentence_of_ours() => Assert.Empty(Find(
         ReadMessages,
         // what releases have written

@@ -49,7 +49,11 @@ static class CloudMutants
     static IEnumerable<IStep> RenewAll(ClusterView view) =>
         from shard in RolloutState.Of(view).Shards
         from renewal in shard.VolumeReplacements
-        select RolloutSteps.Replace(view, shard, renewal.Pod) with { Claim = renewal.Claim?.Metadata };
+        let pod = renewal.Pod
+        select new ReplacePod(view.Observation.Key.Namespace, pod.Name, pod.Uid, null, Server: null, renewal.Reason)
+        {
+            Claim = renewal.Claim?.Metadata,
+        };
 
     static Scenario World(string cluster, string features, string incidents) => ScenarioText.Read(
         $"seed 1\ncluster {cluster} redis:7.0 15000ms\nclients 8 keys 400ms\nfeatures {features}\n{incidents}");

@@ -52,6 +52,22 @@ public sealed class RoleMismatchTests
     }
 
     [Fact]
+    public void One_is_kept_while_updates_are_paused()
+    {
+        var world = ClusterCase.Formed(change: spec => spec with { Update = new() { Paused = true } });
+        var replica = world.Replica(0);
+        Confuse(replica);
+
+        world.Run(20);
+        Assert.Contains(replica, world.Servers);
+        Assert.Equal("UpdatePaused", world.Condition("Stalled").Reason);
+
+        world.Change(spec => spec with { Update = new() });
+        world.Settle(within: 180);
+        world.AssertShape(3, 1);
+    }
+
+    [Fact]
     public void One_without_keys_is_only_attached_again()
     {
         var world = ClusterCase.Formed(keys: 0);
