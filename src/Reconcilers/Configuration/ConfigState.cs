@@ -355,7 +355,10 @@ public sealed class ConfigState
         var resources = containers.Concat(templates.Select(PodTemplates.RedisOf))
             .Select(container => container?.Resources)
             .Concat(resized.Select(pod => pod.Container?.Resources));
-        return resources.Append(view.Spec.Resources).Min(RedisConfig.MemoryLimit);
+        var rollbacks = view.Observation.Objects.StatefulSets.Select(ShardAnnotations.WorkingMemory.Read);
+        return resources.Append(view.Spec.Resources).Select(RedisConfig.MemoryLimit)
+            .Concat(rollbacks.Select(mebibytes => mebibytes * (decimal)(1 << 20)))
+            .Min();
     }
 
     static SortedDictionary<string, string> Copy(IReadOnlyDictionary<string, string>? directives) =>

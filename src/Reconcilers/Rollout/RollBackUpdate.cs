@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Failover;
+using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
@@ -29,9 +30,10 @@ public static class RollBackUpdate
 
         // Forget the rollback target once the new template has worked, so that a later pod failure is not rolled back.
         var hasWorkingTemplate = ShardAnnotations.WorkingTemplate.IsOn(shard.Set);
-        if (hasWorkingTemplate && shard.IsTemplateCurrent && RolloutState.Of(view).HasStarted(shard.Stamp))
+        if (hasWorkingTemplate && shard.IsTemplateCurrent && RolloutState.Of(view).FindWitnesses(shard).Any())
         {
-            return Forget(shard, "the former pod template", ShardAnnotations.WorkingTemplate.Removal);
+            var (stamp, memory) = (ShardAnnotations.WorkingTemplate, ShardAnnotations.WorkingMemory);
+            return Forget(shard, "the former pod template", stamp.Removal, memory.Removal);
         }
 
         if (shard.LiveStamp != shard.Stamp)
@@ -51,12 +53,12 @@ public static class RollBackUpdate
     static RuleResult Forget(ShardRollout shard, string what, params AnnotationChange[] removals) => RuleResult.Of(
         [new ChangeStatefulSet(ObjectReference.Of(shard.Set), removals, $"forget {what} of shard {shard.Shard}")]);
 
-    /// <summary>
-    /// Whether a server with this pod template hash responds, in a pod that neither fails nor is stuck unready.
-    /// </summary>
-    static bool Works(ClusterView view, string? stamp) => RolloutState.Of(view).HasStarted(stamp)
-        && RolloutState.Of(view).MembersWithStamp(stamp).Any(member =>
-            member.Pod.StartProblem is null && !TrackUnreadyCanaries.IsStuck(view, member.Pod));
+    /// <summary>Whether a server of the desired template responds, in a pod that neither fails nor is stuck.</summary>
+    static bool Works(ClusterView view, ShardRollout shard) => RolloutState.Of(view).FindWitnesses(shard)
+        .Any(member => member.Pod.StartProblem is null && !TrackUnreadyCanaries.IsStuck(view, member.Pod));
+
+    /// <summary>False for a pod that was resized in place and still starts: a rollback leaves it running.</summary>
+    static bool MayBeCanary(PodObservation pod) => !ResizeAnnotation.IsOn(pod) || pod.StartProblem is not null;
 
     static bool IsObsolete(ClusterView view, ShardRollout shard) =>
         FailedUpdate.Annotation.Read(shard.Set) is not { } failure
@@ -65,7 +67,8 @@ public static class RollBackUpdate
         || (failure.At is { } at && (MayBeCorrected(view, failure) || HasRollbackFailed(view, shard, at)));
 
     static bool HasRetrySucceeded(ClusterView view, ShardRollout shard) =>
-        FailedUpdate.Of(view) is null && !shard.NeedsUpdate && RolloutState.Of(view).IsProven(shard.Stamp);
+        FailedUpdate.Of(view) is null && !shard.NeedsUpdate
+        && RolloutState.Of(view).FindWitnesses(shard).Any(member => ServerHealth.IsFullyReady(view, member));
 
     /// <summary>
     /// Whether the spec has changed since the update failed. Any change counts, as the fix may lie outside the pod
@@ -93,7 +96,7 @@ public static class RollBackUpdate
             return new(shard.Stamp!, generation, attempts, At: null, cause);
         }
 
-        if (Works(view, shard.Stamp) || FindFailedCanary(view, shard) is not { } canary)
+        if (Works(view, shard) || FindFailedCanary(view, shard) is not { } canary)
         {
             return null;
         }
@@ -112,10 +115,10 @@ public static class RollBackUpdate
     /// </summary>
     static PodObservation? FindFailedCanary(ClusterView view, ShardRollout shard) => (
         from pod in shard.Pods
-        where shard.IsCurrent(pod) && shard.VolumeReplacementOf(pod) is null
+        where shard.IsCurrent(pod) && MayBeCanary(pod) && shard.VolumeReplacementOf(pod) is null
             && !RollBackStorage.IsCanary(view, shard, pod)
         let mayHaveWritten = pod.IsRunning || shard.HasServed(pod)
-        where !mayHaveWritten || (view.MasterOf(shard.Shard) is { } master && !shard.IsCurrent(master.Pod))
+        where !mayHaveWritten || (view.MasterOf(shard.Shard) is { } master && shard.PredatesUpdate(master.Pod))
         where CanaryPodFailure.HasFailed(view, shard, pod)
         select pod).FirstOrDefault();
 
@@ -135,7 +138,7 @@ public static class RollBackUpdate
 
     /// <summary>
     /// Returns a placeholder template that carries the recorded hash of the last working one; null if none is
-    /// recorded. It is needed when the failed pod replaced the only pod that had that template.
+    /// recorded. It is needed when the failed pod replaced the last pod that had that template.
     /// </summary>
     static V1PodTemplateSpec? FindRecordedTemplate(ShardRollout shard) =>
         ShardAnnotations.WorkingTemplate.Read(shard.Set) is { } stamp && stamp != shard.Stamp
@@ -147,7 +150,7 @@ public static class RollBackUpdate
 
     static RuleResult ReplaceCanaries(ClusterView view, ShardRollout shard) => RuleResult.Join(
         from pod in shard.Pods
-        where shard.Stamps.Of(pod.Pod.Metadata) == shard.Stamp
+        where shard.Stamps.Of(pod.Pod.Metadata) == shard.Stamp && MayBeCanary(pod)
         where pod is { IsTerminating: false, IsBeingRestored: false }
         select ReplacementGate.Decide(view, new(shard, pod, ReplacementClass.Broken, RestoreTemplate.Reason)
         {

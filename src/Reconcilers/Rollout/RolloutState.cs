@@ -178,6 +178,16 @@ public sealed class RolloutState
     /// </summary>
     public bool HasStarted(string? stamp) => SupportedMembersWithStamp(stamp).Any();
 
+    /// <summary>
+    /// Returns the servers which show that a shard's pods start with the desired template. A pod that was resized in
+    /// place does not show that a new one finds a node, so it counts only if all pods of the shard were resized.
+    /// </summary>
+    public IEnumerable<Member> FindWitnesses(ShardRollout shard)
+    {
+        var needsNoNewPod = shard is { Outdated: [], LacksPods: false } && shard.Pods.All(ResizeAnnotation.IsOn);
+        return SupportedMembersWithStamp(shard.Stamp).Where(one => needsNoNewPod || !ResizeAnnotation.IsOn(one.Pod));
+    }
+
     /// <summary>Returns the servers whose pods were created from the template with this hash.</summary>
     public IEnumerable<Member> MembersWithStamp(string? stamp) => _byStamp[stamp];
 

@@ -46,13 +46,9 @@ public static class RolloutSteps
     {
         var live = shard.Set.Spec!;
         var wanted = StatefulSets.Build(view.Observation.Cluster, shard.Shard);
-        var working = PodTemplates.StampOf(view.MasterOf(shard.Shard)?.Pod.Pod.Metadata)
-            ?? ShardAnnotations.WorkingTemplate.Read(shard.Set);
         return wanted with
         {
-            Metadata = view.Spec.ReplicasPerShard == 0 && working is not null
-                ? wanted.Metadata.With(ShardAnnotations.WorkingTemplate.To(working))
-                : wanted.Metadata,
+            Metadata = wanted.Metadata.With([.. RecordWorkingTemplate(view, shard)]),
             Spec = wanted.Spec! with
             {
                 Replicas = live.Replicas,
@@ -61,6 +57,36 @@ public static class RolloutSteps
                     : null,
             },
         };
+    }
+
+    /// <summary>
+    /// Returns the annotations that a rollback needs if no pod with the former template will be left: the shard has no
+    /// replicas, or its other pods were resized in place and so carry the new template's hash.
+    /// </summary>
+    static IEnumerable<AnnotationChange> RecordWorkingTemplate(ClusterView view, ShardRollout shard)
+    {
+        var former = shard.LiveStamp == shard.Stamp ? null : shard.Set.Spec!.Template;
+        var isPartlyResized = (former is null || shard.Outdated.Count > 0 || shard.LacksPods)
+            && view.Observation.Pods.Any(ResizeAnnotation.IsOn);
+        var recorded = ShardAnnotations.WorkingTemplate.Read(shard.Set);
+        var working = view.Spec.ReplicasPerShard == 0
+            ? PodTemplates.StampOf(view.MasterOf(shard.Shard)?.Pod.Pod.Metadata) ?? recorded
+            : isPartlyResized ? recorded ?? PodTemplates.StampOf(former?.Metadata)
+            : null;
+        if (working is null)
+        {
+            yield break;
+        }
+
+        yield return ShardAnnotations.WorkingTemplate.To(working);
+        var limit = former is null ? null : RedisConfig.MemoryLimit(PodTemplates.RedisOf(former)?.Resources);
+        if (isPartlyResized && (ShardAnnotations.WorkingMemory.Read(shard.Set) ?? Mebibytes(limit)) is { } memory)
+        {
+            yield return ShardAnnotations.WorkingMemory.To(memory);
+        }
+
+        // Rounding up keeps the record below no pod's limit, so it never lowers maxmemory.
+        static int? Mebibytes(decimal? bytes) => bytes is { } amount ? (int)Math.Ceiling(amount / (1 << 20)) : null;
     }
 
     /// <summary>Plans a handover from a master to one of the candidates, so that its pod can be replaced.</summary>

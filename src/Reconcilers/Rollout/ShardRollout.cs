@@ -68,6 +68,10 @@ public sealed record ShardRollout(
         Stamps.Of(pod.Pod.Metadata) == Stamp && !WithLeftoverModules.Contains(pod)
         && (ResizeAnnotation.Of(pod)?.TargetStamp is null || PodResize.HasResourcesOf(pod, SharedTemplate));
 
+    /// <summary>Whether a pod was created before the update, even if a resize in place has made it current.</summary>
+    public bool PredatesUpdate(PodObservation pod) =>
+        !IsCurrent(pod) || (ResizeAnnotation.IsOn(pod) && ShardAnnotations.WorkingTemplate.IsOn(Set));
+
     /// <summary>The human-readable reason why the shard's pods are replaced.</summary>
     public string Reason => RecreateReason ?? (IsTemplateCurrent
         ? VolumeReplacements.FirstOrDefault(replacement => replacement.Cause != DeletionCause.Storage)?.Reason

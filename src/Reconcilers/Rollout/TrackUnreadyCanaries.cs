@@ -54,7 +54,7 @@ public static class TrackUnreadyCanaries
         IsStuck(view, pod)
         && shard.IsCurrent(pod)
         && view.MasterOf(shard.Shard) is { Pod.IsServerReady: true, Server.Cluster.IsOk: true } master
-        && !shard.IsCurrent(master.Pod);
+        && shard.PredatesUpdate(master.Pod);
 
     static AnnotatePod Annotate(PodObservation pod, DateTimeOffset? since)
     {

@@ -43,6 +43,7 @@ public sealed partial class ConditionsPageTests
         "RedisClusterController.cs: outcome.Event ?? \"Refused\"", "RedisClusterController.cs: reason",
         "RefusedSteps.cs: tried.Step.Description", "ReplaceOutdatedPods.cs: Updating",
         "ReplaceStuckPods.cs: pod.StartProblem!.Reason", "MovePreconditions.cs: $\"{plan.Kind}\"",
+        "ReplacementGate.cs: Updating",
         "SettleContestedSlots.cs: item.Key.Reason", "WaitForPods.cs: ReasonOf(pod)", "WaitForPods.cs: WaitingForPods",
     ];
 

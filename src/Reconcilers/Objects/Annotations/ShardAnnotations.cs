@@ -53,11 +53,18 @@ public static class ShardAnnotations
         new("slotwise.dev/update", StoredOn.StatefulSet, Lasts.WithObject, Codecs.Text);
 
     /// <summary>
-    /// In a shard without replicas: the template hash of the pod that served when the template was changed. It
-    /// identifies the last working template once that only pod has been replaced.
+    /// The hash of the last working template, where no pod may be left to identify it: in a shard without replicas, and
+    /// after pods were resized in place.
     /// </summary>
     public static readonly Annotation<string> WorkingTemplate =
         new("slotwise.dev/working-template", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.Text);
+
+    /// <summary>
+    /// The memory limit of the <see cref="WorkingTemplate"/> in MiB, after pods were resized in place. It keeps
+    /// <c>maxmemory</c> from rising, so that the keys still fit into a pod that is rolled back.
+    /// </summary>
+    public static readonly Annotation<int?> WorkingMemory =
+        new("slotwise.dev/working-memory", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.Count);
 
     /// <summary>
     /// The operator's hash of the desired pod template, and a hash of the template as the API server stored it, to

@@ -16,6 +16,9 @@ public sealed record ResizeAnnotation(
 
     public static ResizeAnnotation? Of(PodObservation pod) => Annotation.Read(pod.Pod);
 
+    /// <summary>Whether the pod was resized, so that it may have been created from another template.</summary>
+    public static bool IsOn(PodObservation pod) => Of(pod) is not null;
+
     static ResizeAnnotation? Parse(string text) =>
         text.Split(' ', 5) switch
         {

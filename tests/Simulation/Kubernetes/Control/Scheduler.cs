@@ -54,7 +54,7 @@ sealed class Scheduler(Store store, Caches caches)
             }
         }
 
-        return null;
+        return store.HasRoom(pod) ? null : "Insufficient memory";
     }
 
     /// <summary>What keeps the pod off each host, in Kubernetes' words.</summary>

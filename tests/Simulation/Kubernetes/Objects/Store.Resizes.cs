@@ -11,6 +11,9 @@ sealed partial class Store
     /// <summary>Whether the kubelet of a pod has room for a resize; null for a Kubernetes without resizes.</summary>
     public Func<V1Pod, bool>? CanResize { get; set; }
 
+    /// <summary>Whether any host has room for a new pod.</summary>
+    public Func<V1Pod, bool> HasRoom { get; set; } = _ => true;
+
     V1Pod Resize(V1Pod pod, JsonObject patch)
     {
         var asked = patch["spec"]!["containers"]![0].Deserialize(KubernetesJson.Default.V1Container)!;

@@ -1,5 +1,6 @@
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.Rollout;
 using Slotwise.Simulation.Kubernetes.Objects;
 
 namespace Slotwise.Simulation.Reconciles.Capacity;
@@ -60,6 +61,70 @@ public sealed class ResizeTests
     }
 
     [Theory]
+    [InlineData("replica", "room", false)]
+    [InlineData("replica", "revert", true)]
+    [InlineData("master", "revert", false)]
+    [InlineData("master", "room", true)]
+    [InlineData("only server", "revert", false)]
+    public void A_pod_whose_successor_fits_nowhere_is_rolled_back(string role, string remedy, bool dies)
+    {
+        var (replicas, stuck) = (role == "only server" ? 0 : 1, "");
+        Form(pod => pod.Metadata.Name != stuck, replicas);
+        stuck = (role == "replica" ? _world.Replica(1) : _world.Master(1)).Name;
+        var others = _world.Servers.Where(server => server.Name != stuck).ToList();
+        _world.LongestPause = 10;
+        _world.Kubernetes.Store.HasRoom = pod => LimitOf(pod) == 256 << 20;
+        var before = _world.Servers[0].Config.MaxMemory;
+        _world.Writing = () => Assert.All(_world.Servers, one => Assert.Equal(before, one.Config.MaxMemory));
+        if (dies)
+        {
+            _world.CrashAtEveryWrite();
+        }
+
+        _world.Change(spec => spec with { Resources = Tenants.Limit("512Mi") });
+        for (var attempt = 1; attempt <= 1 + replicas; attempt++)
+        {
+            _world.RunUntil(() => _world.Servers.Count == others.Count, within: 600);
+            _world.RunUntil(() => _world.Servers.Count > others.Count, within: 900);
+            _world.Run(30);
+
+            _world.AssertWhole(2, replicas);
+            Assert.Equal(256 << 20, LimitOf(_world.Pod(stuck)));
+            Assert.Equal("Unschedulable", _world.Condition("Stalled").Reason);
+            Assert.Equal(attempt, FailedUpdate.Annotation.Read(_world.Set("orders-1"))!.Attempts);
+        }
+
+        _world.Writing = null;
+        _world.Kubernetes.Store.HasRoom = _ => true;
+        var size = remedy == "room" ? 512 : 256;
+        _world.Change(spec => spec with { Resources = Tenants.Limit($"{size}Mi") });
+        _world.Settle(within: 1800);
+
+        _world.AssertShape(2, replicas);
+        Assert.Empty(others.Except(_world.Servers));
+        Assert.All(_world.Caches.Pods.List(), pod => Assert.Equal(size << 20, LimitOf(pod)));
+        Assert.All(_world.Servers, one => Assert.InRange(one.Config.MaxMemory - (before * size / 256), -2, 2));
+        Assert.DoesNotContain(_world.Caches.StatefulSets.List(), ShardAnnotations.WorkingMemory.IsOn);
+
+        static decimal? LimitOf(V1Pod pod) => RedisConfig.MemoryLimit(pod.Spec!.Containers[0].Resources);
+    }
+
+    [Fact]
+    public void A_pod_that_finds_no_node_after_a_complete_resize_rolls_nothing_back()
+    {
+        Form(_ => true);
+        Resize(Tenants.Limit("512Mi"));
+        _world.LongestPause = 10;
+        _world.Kubernetes.Store.HasRoom = _ => false;
+
+        _world.Delete<V1Pod>(_world.Replica(1).Name);
+        _world.Run(15 * 60);
+
+        Assert.DoesNotContain(_world.Events, line => line.Contains("UpdateRolledBack"));
+        Assert.All(_world.Servers, one => Assert.Equal(384 << 20, one.Config.MaxMemory));
+    }
+
+    [Theory]
     [InlineData(false, null, "before Kubernetes 1.33")]
     [InlineData(true, "1", "the QoS class changes to Guaranteed")]
     public void Otherwise_the_pods_are_replaced_and_the_status_says_why(bool canResize, string? cpu, string why)
@@ -90,10 +155,11 @@ public sealed class ResizeTests
         Assert.Equal(servers, _world.Servers);
     }
 
-    void Form(Func<V1Pod, bool>? canResize)
+    void Form(Func<V1Pod, bool>? canResize, int replicas = 1)
     {
         _world.Kubernetes.Store.CanResize = canResize;
-        _world.Form(ClusterCase.NewCluster(2, 1, spec => spec with { Resources = Tenants.Limit("256Mi") }));
+        _world.Form(ClusterCase.NewCluster(2, replicas, spec =>
+            (replicas == 0 ? ClusterCase.WithVolumes(spec) : spec) with { Resources = Tenants.Limit("256Mi") }));
         _world.Fill(200);
         _world.Run(15);
         _world.Writing = () => Assert.DoesNotContain(_world.Servers, one => one.Config.MaxMemory > RoomOf(one.Name));
