@@ -127,6 +127,7 @@ public static class Rules
         RefuseUpdate.Plan,
         ReportStrayKeys.Plan,
         ReportDamagedFiles.Plan,
+        UnwritableVolumes.Plan,
         ReportIncompleteImage.ForStart,
         RefuseLessMemory.Plan,
         RefuseVolumeChange.Plan,

@@ -8,7 +8,8 @@ public sealed record V1PersistentVolume : KubernetesObject<V1PersistentVolume>, 
     public V1PersistentVolumeSpec? Spec { get; init; }
 }
 
-public sealed record V1PersistentVolumeSpec(V1VolumeNodeAffinity? NodeAffinity = null);
+public sealed record V1PersistentVolumeSpec(
+    V1VolumeNodeAffinity? NodeAffinity = null, string? PersistentVolumeReclaimPolicy = null);
 
 /// <param name="Required">The nodes that can mount the volume; null for all.</param>
 public sealed record V1VolumeNodeAffinity(V1NodeSelector? Required = null);

@@ -47,6 +47,9 @@ public sealed record ReplacePod(
     /// </summary>
     public SurvivingCopy? SurvivingCopy { get; init; }
 
+    /// <summary>The PersistentVolume whose files must outlive the PVC; null if they may be deleted with it.</summary>
+    public string? VolumeToRetain { get; init; }
+
     /// <summary>
     /// Whether to force-delete the pod, because its node is lost and would never confirm termination.
     /// </summary>
@@ -67,6 +70,14 @@ public sealed record ReplacePod(
         if (Successor is not null && await Successor.FindRefusalAsync(context, cancellationToken) is { } refusal)
         {
             return refusal;
+        }
+
+        if (VolumeToRetain is not null && !await IsRetainedAsync(context.Kubernetes, cancellationToken))
+        {
+            return StepOutcome.Refused(
+                $"{Reason}. The volume of {Name} is kept, as PersistentVolume {VolumeToRetain} may hold the keys of an "
+                + $"earlier cluster, and may be erased with its PVC. {ClaimDeletion.HowToConsent(Claim!)}",
+                "VolumeKept");
         }
 
         if (!await context.TryLiftFencesAsync(Servers))
@@ -126,6 +137,20 @@ public sealed record ReplacePod(
             Target = Claim is null ? null : ProjectedObjects.KeyOf<V1PersistentVolumeClaim>(Claim.Name!),
         },
     ];
+
+    /// <summary>False also if the operator may not read PersistentVolumes.</summary>
+    async Task<bool> IsRetainedAsync(IKubernetesApi api, CancellationToken token)
+    {
+        try
+        {
+            var volume = await api.GetAsync<V1PersistentVolume>(null, VolumeToRetain!, token);
+            return volume.Spec?.PersistentVolumeReclaimPolicy == "Retain";
+        }
+        catch (KubernetesApiException e) when (e.IsForbidden || e.IsNotFound)
+        {
+            return false;
+        }
+    }
 
     /// <summary>
     /// Returns why the PVC must not be deleted after all, or null. The pod may have been replaced already, so that the

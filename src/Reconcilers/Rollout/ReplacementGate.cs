@@ -177,6 +177,7 @@ public static class ReplacementGate
             Successor = new(ObjectReference.Of(set), pod.Name) { HasNewClaim = volume?.Claim is not null },
             Claim = volume?.Claim?.Metadata,
             SurvivingCopy = volume is null ? null : SurvivingCopy.Find(view, pod),
+            VolumeToRetain = volume is null ? null : UnwritableVolumes.FindVolumeToRetain(view, volume),
             IsForced = volume is not null && IsOnLostNode(view, pod),
 
             // Delete the pod instead of evicting it while a scale-down has left surplus pods, as the

@@ -53,10 +53,11 @@ public static class ClaimDeletion
         return why is null ? null : new(
             "VolumeKept",
             $"{replacement.Reason}. The volume of {replacement.Pod.Name} is kept, as {why}. "
-            + "To allow its deletion, run: "
-            + $"kubectl annotate pvc {replacement.Claim!.Metadata.Name} "
-            + $"-n {replacement.Claim.Metadata.NamespaceProperty} {Consent}=true");
+            + HowToConsent(replacement.Claim!.Metadata));
     }
+
+    public static string HowToConsent(V1ObjectMeta claim) =>
+        $"To allow its deletion, run: kubectl annotate pvc {claim.Name} -n {claim.NamespaceProperty} {Consent}=true";
 
     /// <summary>Whether the PVC is the operator's own, and no server has written to it.</summary>
     public static bool IsBlank(ClusterView view, V1PersistentVolumeClaim claim, PodObservation? pod)
@@ -84,7 +85,9 @@ public static class ClaimDeletion
     static bool IsEmpty(ClusterView view, V1PersistentVolumeClaim? claim, PodObservation pod)
     {
         var wasNeverWritten = pod.NeverStarted && (claim is null || IsUnbound(claim));
-        return wasNeverWritten || (view.IsFormed && IsEmptyMaster(pod));
+        return wasNeverWritten
+            || (claim is not null && UnwritableVolumes.IsUnused(view, claim, pod))
+            || (view.IsFormed && IsEmptyMaster(pod));
     }
 
     static bool IsEmptyMaster(PodObservation pod) =>

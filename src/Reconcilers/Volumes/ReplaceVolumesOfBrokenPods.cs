@@ -70,6 +70,7 @@ public static class ReplaceVolumesOfBrokenPods
     /// </summary>
     static bool MayBeFailedCanary(ClusterView view, ShardRollout shard, VolumeReplacement replacement) =>
         ClaimDeletion.IsBlank(view, replacement.Claim!, replacement.Pod)
+        || UnwritableVolumes.IsUnused(view, replacement.Claim!, replacement.Pod)
         || (VolumeChange.HasBegun(view, shard.Shard) && IsOtherwiseHealthy(view, shard));
 
     /// <summary>Whether the master's AOF is intact, and every pod is either ready or due for a new volume.</summary>

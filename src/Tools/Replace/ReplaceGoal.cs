@@ -18,14 +18,15 @@ public sealed record ReplaceGoal(NamespacedName Cluster, PodObservation Pod, V1P
         var claim = view.HasVolume(pod) ? view.Observation.ClaimOf(pod.Name) : null;
         var replacement = new VolumeReplacement(pod, claim, DeletionCause.Request);
         var isScaledAway = pod.Ordinal >= view.Spec.ServersPerShard || (pod.Shard >= view.Spec.Shards && pod.IsReady);
+        var mayHoldKeys = claim is null || !UnwritableVolumes.IsUnused(view, claim, pod);
         var objection = view.Spec switch
         {
             { Paused: true } => $"{key.Name} is paused: set spec.paused to false first",
             { Update.Paused: true } when pod.IsReady => "updates are paused: set spec.update.paused to false first",
             _ when isScaledAway => $"{pod.Name} is being removed by scaling: wait for that",
-            _ when view.LeaderOf(pod.Shard) is null || !view.ServedSlots.IsFull =>
+            _ when mayHoldKeys && (view.LeaderOf(pod.Shard) is null || !view.ServedSlots.IsFull) =>
                 $"{pod.Name} may have the last copy of keys that no master serves: see slotwise doctor {cluster}",
-            { ReplicasPerShard: 0 } =>
+            { ReplicasPerShard: 0 } when mayHoldKeys =>
                 $"{pod.Name} has the only copy of its keys: set spec.replicasPerShard to 1 first",
             _ when view.HasVolume(pod) && claim is null =>
                 $"{pod.Name} has no PVC with the label {RedisClusterLabels.Cluster}={key.Name}: label its PVC first",
@@ -46,13 +47,13 @@ public sealed record ReplaceGoal(NamespacedName Cluster, PodObservation Pod, V1P
 
     /// <summary>
     /// Returns the success message of <c>slotwise replace</c> once the new pod has its shard's keys, and null until
-    /// then.
+    /// then. A cluster that has never formed has no keys, and may need further pods replaced before it forms.
     /// </summary>
     public string? FindSuccess(ClusterView view) =>
         FindPending(view) is null
         && view.MembersOf(Pod.Shard).FirstOrDefault(member => member.Ordinal == Pod.Ordinal) is { } successor
-        && ServerHealth.IsReady(view, successor)
-            ? $"{successor} runs on node {successor.Pod.NodeName}{(Claim is null ? "" : " with a new volume")}, "
-                + $"and has the keys of shard {Pod.Shard}."
+        && (ServerHealth.IsReady(view, successor) || !view.Observation.WasFormed)
+            ? $"{successor} runs on node {successor.Pod.NodeName}{(Claim is null ? "" : " with a new volume")}"
+                + (view.Observation.WasFormed ? $", and has the keys of shard {Pod.Shard}." : ".")
             : null;
 }

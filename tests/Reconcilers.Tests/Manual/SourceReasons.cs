@@ -23,6 +23,7 @@ static partial class SourceReasons
             "Guaranteed", "Burstable"]),
         ("JobObjects.cs", ["FallbackToLogsOnError", "Never", "OnRootMismatch", "RuntimeDefault"]),
         ("LoaderObjects.cs", ["Never"]),
+        ("ReplacePod.cs", ["Retain"]),
         ("UserPasswordSecret.cs", ["Opaque"]),
         ("JobObservation.cs", ["Succeeded", "Failed", "False", "Complete", "True"]),
         ("FollowerObjects.cs", ["Opaque", "Exists", "NoExecute"]),

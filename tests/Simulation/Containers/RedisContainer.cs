@@ -240,6 +240,12 @@ public sealed class RedisContainer : IContainer
             return;
         }
 
+        if (!_all.MayWrite(_start))
+        {
+            Finish(new ContainerEnd(1, "Error", "user 999 may not write to the volume: it is read-only"));
+            return;
+        }
+
         if (!Data.TryLock(this))
         {
             _redis.Simulator.After(LockRetry, PassGate);

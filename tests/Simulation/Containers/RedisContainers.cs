@@ -34,6 +34,9 @@ public sealed class RedisContainers : IContainerRuntime
     /// <summary>Pods, by their names, of which companions of the server are never ready.</summary>
     public ISet<string> Unready { get; } = new SortedSet<string>(StringComparer.Ordinal);
 
+    /// <summary>Whether the user of a pod may write to its volume.</summary>
+    public Func<ContainerStart, bool> MayWrite { get; set; } = _ => true;
+
     /// <summary>The server of a pod, by the pod's name: the one that was started last.</summary>
     public RedisContainer? Find(string pod) => _newest.GetValueOrDefault(pod);
 
