@@ -76,6 +76,7 @@ static partial class SourceReasons
 
         // The actions of events.
         ("RedisClusterController.cs", ["Start", "Reconcile", "Report"]),
+        ("WatcherFaults.cs", ["Report"]),
         ("RedisPod.cs", ["OnRootMismatch", "RuntimeDefault", "FallbackToLogsOnError", "Memory"]),
         ("RefreshGateways.cs", ["Running"]),
         ("ReplacePasswords.cs", ["Running"]),
