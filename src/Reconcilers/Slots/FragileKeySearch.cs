@@ -18,8 +18,12 @@ public sealed record FragileKeySearch(
 
     static readonly TimeSpan SearchAgainAfter = TimeSpan.FromSeconds(10);
     static readonly RedisCommand<RedisInfo> Calls = ServerCommands.Info("commandstats");
+    static readonly RedisCommand<RedisInfo> Stats = ServerCommands.Info("stats");
 
     public bool HasTimeSeries => Series is not null;
+
+    /// <summary>The search for keys with BLESS marks, which MIGRATE drops; null before Redis 8.12.</summary>
+    public FragileKeyScanner? Blessed { get; init; }
 
     /// <summary>
     /// Returns the search for keys on this source that a slot migration would damage, such as time series with
@@ -33,7 +37,12 @@ public sealed record FragileKeySearch(
             : null;
         var streams = method == SlotMoveMethod.SetSlot ? null
             : view.Cache.GetOrCompute($"streams {source.Shard}", process, FragileKeyScanner.StreamsWithDeletedPending);
-        return server.HoldsKeys && (series ?? streams) is not null ? new(server.Slots, leaving, series, streams) : null;
+        var blessed = ServerVersion.Of(server.Info) is { HasBless: true }
+            ? view.Cache.GetOrCompute($"blessed {source.Shard}", process, FragileKeyScanner.BlessedKeys)
+            : null;
+        return server.HoldsKeys && (series ?? streams ?? blessed) is not null
+            ? new(server.Slots, leaving, series, streams) { Blessed = blessed }
+            : null;
     }
 
     /// <summary>Searches the source for keys that the migration would damage, before any of them moves.</summary>
@@ -48,6 +57,43 @@ public sealed record FragileKeySearch(
             return (null, StepOutcome.Skipped(objection));
         }
 
+        var narrowed = (Series ?? Streams) is null
+            ? (Move: move, Outcome: null)
+            : await NarrowByTypeAsync(move, source, context, token);
+        return narrowed.Move is { Method: SlotMoveMethod.SetSlot } keyByKey
+            && await FindBlessedAsync(keyByKey, source, context, token) is { } outcome
+            ? (null, outcome)
+            : narrowed;
+    }
+
+    /// <returns>Null if the slots have no key with a BLESS mark, and otherwise the step's outcome.</returns>
+    async Task<StepOutcome?> FindBlessedAsync(
+        MoveSlots move, IRedisSession source, StepContext context, CancellationToken token)
+    {
+        var stats = Blessed is null ? [] : await source.ExecuteAsync([Stats], StepContext.ReplyTimeout, token);
+        if (Blessed is null || Stats.Read(stats[0]).BlessedKeys is not > 0)
+        {
+            return null;
+        }
+
+        var borrow = TemporaryPermissions.Grant("+bless|scan");
+        (await source.ExecuteAsync([borrow], StepContext.ReplyTimeout, token))[0].ThrowIfError();
+        var slots = await Blessed.FindAsync(source, move.Slots, Owned, version: "", context.Time, token);
+        await source.ExecuteAsync([TemporaryPermissions.Revoke], StepContext.ReplyTimeout, token);
+        if (slots is not { IsEmpty: false })
+        {
+            return slots is null ? Searched(move) : null;
+        }
+
+        var message = $"no slot moves from {move.Source} to {move.Target}: keys would lose their BLESS marks, as in "
+            + $"slot {slots.First()}, because they have to move key by key. Revert the change, or remove the marks "
+            + "with BLESS CLEAR and set them again afterwards (BLESS SCAN 0 NO-EVICT lists them)";
+        return StepOutcome.Refused(message, "WouldLoseMarks") with { RetryAfter = SearchAgainAfter };
+    }
+
+    async Task<(MoveSlots? Move, StepOutcome? Outcome)> NarrowByTypeAsync(
+        MoveSlots move, IRedisSession source, StepContext context, CancellationToken token)
+    {
         var counts = await source.ExecuteAsync([SimpleKeyTypes.CoverAllKeys], StepContext.ReplyTimeout, token);
         if (SimpleKeyTypes.CoverAllKeys.Read(counts[0]))
         {
@@ -73,7 +119,7 @@ public sealed record FragileKeySearch(
 
         if (series is null || streams is null)
         {
-            return (null, new StepOutcome(StepResult.Done, $"searched keys of {move.Source} before they move"));
+            return (null, Searched(move));
         }
 
         var others = move.Slots.Except(streams);
@@ -83,6 +129,9 @@ public sealed record FragileKeySearch(
             ? SlotSet.Empty
             : await keys.FindAsync(source, move.Slots, scope, version, context.Time, token);
     }
+
+    static StepOutcome Searched(MoveSlots move) =>
+        new(StepResult.Done, $"searched keys of {move.Source} before they move");
 
     static StepOutcome Refuse(MoveSlots move, SlotSet slots)
     {

@@ -23,18 +23,25 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
             view.Members.All(HasCommandLog) ? " +commandlog|len" : ""),
         Of(view, GatewaySettings.User, view.Spec.IsExposed, () => ""),
         Of(view, Credentials.BackupUser, view.Spec.Backup is not null, () => ""),
-        Of(view, Credentials.RestoreUser, RestoreState.Of(view).IsLocked, () => ""),
+        Of(view, Credentials.RestoreUser, RestoreState.Of(view).IsLocked, () => BlessRule(view, "set")),
         OfRestoreInPlace(view),
         Of(view, Credentials.FollowerUser, WriteState.Of(view).Next?.Follow is not null,
-            () => Credentials.FollowingRules(WriteState.Of(view).Current)),
+            () => BlessRule(view, "get") + Credentials.FollowingRules(WriteState.Of(view).Current)),
         Of(view, Credentials.ArchiverUser, view.Spec.IsArchived, () => ""),
     ];
 
     public static OptionalUser OfRestoreInPlace(ClusterView view)
     {
         var run = WriteState.Of(view).Current.Restore;
-        return Of(view, RestoreGrant.User, run is { NeedsJob: true }, () => run!.JobRules);
+        return Of(view, RestoreGrant.User, run is { NeedsJob: true }, () =>
+            BlessRule(view, "get") + (run!.Stage == RestoreStage.Writing ? BlessRule(view, "set") : "") + run.JobRules);
     }
+
+    /// <summary>Allows a subcommand of BLESS if all servers have it. Older ones refuse a rule that names it.</summary>
+    static string BlessRule(ClusterView view, string subcommand) =>
+        view.Members.Count > 0 && view.Members.All(member => ServerVersion.Of(member.Server.Info)?.HasBless == true)
+            ? $" +bless|{subcommand}"
+            : "";
 
     static OptionalUser Of(ClusterView view, string name, bool isWanted, Func<string> moreRules)
     {

@@ -40,6 +40,9 @@ public sealed class RedisInfo
     /// <summary>The frequency of the server's timer. The server may raise it when it has many clients.</summary>
     public long? Hz => _fields.FindNumber("hz");
 
+    /// <summary>How many keys BLESS protects from eviction; null before Redis 8.12, or without INFO stats.</summary>
+    public long? BlessedKeys => _fields.FindNumber("blessed_keys");
+
     public bool IsLoading => _fields.IsSet("loading");
 
     public bool IsMaster => _fields.Has("role", "master"u8);

@@ -19,22 +19,30 @@ public sealed class FragileKeyScanner
     static readonly TimeSpan TimeBudget = TimeSpan.FromMilliseconds(500);
     static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(2);
 
-    readonly string _type;
-    readonly Func<RedisArgument, RedisCommand> _describe;
-    readonly CheckKeyAsync _isFragile;
+    readonly ScanAsync _scan;
     Search? _search;
     bool _skipsSlots;
 
+    FragileKeyScanner(ScanAsync scan) => _scan = scan;
+
     FragileKeyScanner(string type, Func<RedisArgument, RedisCommand> describe, CheckKeyAsync isFragile)
+        : this((cursor, query) => ScanTypeAsync(type, describe, isFragile, cursor, query))
     {
-        _type = type;
-        _describe = describe;
-        _isFragile = isFragile;
     }
 
     internal delegate Task<IReadOnlyList<RespValue>> QueryAsync(RedisCommand[] commands);
 
     delegate Task<bool> CheckKeyAsync(RedisArgument key, RespValue description, QueryAsync query);
+
+    delegate Task<(string Cursor, SlotSet Found)> ScanAsync(string cursor, QueryAsync query);
+
+    /// <summary>Finds keys that BLESS protects from eviction. Only native migrations keep that mark.</summary>
+    public static FragileKeyScanner BlessedKeys() => new(async (cursor, query) =>
+    {
+        var reply = (await query([new("BLESS", "SCAN", cursor, "NO-EVICT", "COUNT", ScanCount)]))[0].ThrowIfError();
+        var keys = reply.Items[1].Items.ToArray();
+        return (reply.Items[0].AsText()!, SlotSet.Of([.. keys.Select(key => SlotHash.Of(key.Bytes))]));
+    });
 
     /// <summary>Finds time series with compaction rules, which no migration method preserves.</summary>
     public static FragileKeyScanner SeriesWithRules() => new(
@@ -65,7 +73,7 @@ public sealed class FragileKeyScanner
         while (search.Cursor is { } cursor && time.GetElapsedTime(start) < TimeBudget)
         {
             var scanStart = time.GetTimestamp();
-            var (next, found) = await ScanAsync(master, cursor, token);
+            var (next, found) = await _scan(cursor, async all => await master.ExecuteAsync(all, ReplyTimeout, token));
             next = _skipsSlots && next != "0" ? await SkipAsync(master, next, search.Scope, token) : next;
             _search = search = search with
             {
@@ -102,20 +110,21 @@ public sealed class FragileKeyScanner
         return _skipsSlots ? $"{Math.Max(0, scope.NextSlot(slot))}" : cursor;
     }
 
-    async Task<(string Cursor, SlotSet Found)> ScanAsync(IRedisSession master, string cursor, CancellationToken token)
+    static async Task<(string Cursor, SlotSet Found)> ScanTypeAsync(
+        string type, Func<RedisArgument, RedisCommand> describe, CheckKeyAsync isFragile, string cursor,
+        QueryAsync query)
     {
-        var scan = ModuleCommands.Scan(cursor, ScanCount, _type);
-        var (next, keys) = scan.Read((await SendAsync([scan]))[0]);
+        var scan = ModuleCommands.Scan(cursor, ScanCount, type);
+        var (next, keys) = scan.Read((await query([scan]))[0]);
         var found = new List<int>();
 
         // Inspect the keys in small batches, as XINFO STREAM returns a stream's first message, which may be large.
         foreach (var batch in keys.Chunk(64))
         {
-            foreach (var (key, reply) in batch.Zip(
-                await SendAsync([.. batch.Select(key => _describe(key.AsMemory()))])))
+            foreach (var (key, reply) in batch.Zip(await query([.. batch.Select(key => describe(key.AsMemory()))])))
             {
                 var hasGone = reply.ErrorCode is "ERR" or "WRONGTYPE" or "MOVED" or "ASK";
-                if (!hasGone && await _isFragile(key.AsMemory(), reply.ThrowIfError(), SendAsync))
+                if (!hasGone && await isFragile(key.AsMemory(), reply.ThrowIfError(), query))
                 {
                     found.Add(SlotHash.Of(key.Bytes));
                 }
@@ -123,9 +132,6 @@ public sealed class FragileKeyScanner
         }
 
         return (next, SlotSet.Of([.. found]));
-
-        async Task<IReadOnlyList<RespValue>> SendAsync(RedisCommand[] commands) =>
-            await master.ExecuteAsync(commands, ReplyTimeout, token);
     }
 
     /// <summary>The progress of one scan of a master for keys that a slot migration would damage.</summary>

@@ -13,6 +13,9 @@ public sealed partial record ServerVersion(bool IsValkey, int Major, int Minor)
     /// <summary>Whether the operator supports this version: Redis 7.0 to 8.x, or Valkey 7.2 to 9.</summary>
     public bool IsSupported => IsValkey ? Major is 8 or 9 || (Major == 7 && Minor >= 2) : Major is 7 or 8;
 
+    /// <summary>Whether it has BLESS, which protects keys from eviction.</summary>
+    public bool HasBless => !IsValkey && (Major, Minor).CompareTo((8, 12)) >= 0;
+
     /// <summary>The version that a server reports.</summary>
     public static ServerVersion? Of(RedisInfo info) => Parse(info.IsValkey, info.ValkeyVersion ?? info.RedisVersion);
 
