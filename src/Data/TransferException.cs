@@ -15,6 +15,9 @@ public sealed class TransferException(Failure reason, string message, Exception?
     /// <summary>Whether the file is in an archive tier, from which only the user can bring it back.</summary>
     public bool IsArchived { get; init; }
 
+    /// <summary>What Slotwise cannot read in an intact RDB file, such as a type of a newer server.</summary>
+    public string? UnknownContent { get; init; }
+
     public static TransferException Damaged(string how, Exception? cause = null) =>
         new(Failure.BadFile, $"the file {how}: copy it again, or use another one", cause);
 

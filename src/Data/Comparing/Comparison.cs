@@ -202,7 +202,10 @@ public sealed class Comparison : IDisposable
                 {
                     var input = new RdbInput(new MemoryStream(answer.Items[1].Bytes.ToArray()));
                     var type = input.TakeUpTo(1) is [var code] ? KeyReader.TypesOf(owner.Info).TypeOf(code) : null;
-                    var dumped = new DumpedKey([], expiry < 0 ? null : expiry, Position: null);
+                    var dumped = new DumpedKey([], expiry < 0 ? null : expiry, Position: null)
+                    {
+                        IsBlessed = answer.Items[2].AsText() == "NO-EVICT",
+                    };
                     inTarget[key] =
                         KeyState.Of(dumped with { Value = type is null ? null : new(input, type.Value) }, cutoff);
                 }
@@ -226,6 +229,8 @@ public sealed class Comparison : IDisposable
         : inSource.Type != inTarget.Type ? $"a {inSource.Type} in the source, and a {inTarget.Type} in the cluster"
         : inSource.Hash != inTarget.Hash ? "another value"
         : Math.Abs((inSource.Expiry ?? 0) - (inTarget.Expiry ?? 0)) > TtlTolerance ? "another TTL"
+        : inSource.IsBlessed != inTarget.IsBlessed
+            ? $"a BLESS mark only in the {(inSource.IsBlessed ? "source" : "cluster")}"
         : "";
 
     /// <summary>Waits until the cluster has all writes made before now, by the follower's clock.</summary>

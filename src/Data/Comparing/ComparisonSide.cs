@@ -6,11 +6,17 @@ namespace Slotwise.Data.Comparing;
 /// <param name="Type">Null if there is no such key.</param>
 sealed record KeyState(string? Type, UInt128 Hash, long? Expiry, long Length, RedisInfo? Position)
 {
+    public bool IsBlessed { get; init; }
+
     public static KeyState Of(DumpedKey key, long expiryCutoff)
     {
         var (type, hash) =
             key.Value is { } value ? new ValueDigest(value.Input, expiryCutoff).Read(value.Type) : default;
-        return new KeyState(type == "hash" && hash == 0 ? null : type, hash, key.Expiry, key.Length, key.Position);
+        var hasOnlyExpiredElements = type is "hash" or "set" && hash == 0;
+        return new KeyState(hasOnlyExpiredElements ? null : type, hash, key.Expiry, key.Length, key.Position)
+        {
+            IsBlessed = key.IsBlessed,
+        };
     }
 }
 

@@ -8,7 +8,7 @@ namespace Slotwise.Data.Comparing;
 /// Computes a hash of a value that does not depend on the server's encoding or element order. It is the sum of the
 /// elements' hashes, so the value is never buffered.
 /// </summary>
-/// <param name="expiryCutoff">Hash fields that expire earlier are skipped: one side may have deleted them.</param>
+/// <param name="expiryCutoff">Fields and members that expire earlier are skipped: one side may lack them.</param>
 sealed class ValueDigest(RdbInput input, long expiryCutoff)
 {
     const int IdLength = 16;
@@ -38,6 +38,8 @@ sealed class ValueDigest(RdbInput input, long expiryCutoff)
         RdbType.ListOfZiplists or RdbType.ListOfListpacks => ("list", () => Repeat(() => ReadListNode(type))),
         RdbType.Set => ("set", () => Repeat(() => Add(NextHash()))),
         RdbType.SetListpack => ("set", () => ReadCompact(type, 1, one => Add(Hash(one[0])))),
+        RdbType.SetWithTtls or RdbType.SetListpackWithTtls => ("set", () => ReadSetWithTtls(type)),
+        RdbType.Bitmap => ("bitmap", ReadBitmap),
         RdbType.SetOfIntegers => ("set", ReadIntegers),
         RdbType.SortedSet => ("zset", () => Repeat(() => Add(NextHash(), NextScore()))),
         RdbType.SortedSetZiplist or RdbType.SortedSetListpack =>
@@ -107,6 +109,30 @@ sealed class ValueDigest(RdbInput input, long expiryCutoff)
             var distance = (long)input.ReadNumber();
             AddField(NextHash(), NextHash(), distance == 0 ? 0 : earliest + distance - 1);
         });
+    }
+
+    void ReadSetWithTtls(RdbType type)
+    {
+        var earliest = input.ReadInt64();
+        if (type == RdbType.SetListpackWithTtls)
+        {
+            ReadCompact(type, 2, member => AddMember(Hash(member[0]), Number(member[1])));
+            return;
+        }
+
+        Repeat(() =>
+        {
+            var distance = (long)input.ReadNumber();
+            AddMember(NextHash(), distance == 0 ? 0 : earliest + distance - 1);
+        });
+    }
+
+    /// <summary>Hashes the set bits, and the length in bytes, which includes trailing zeros.</summary>
+    void ReadBitmap()
+    {
+        Add(NextNumber());
+        using var bitmap = input.ReadLongString();
+        RoaringBitmaps.HashChunks(bitmap, (number, hash) => Add(number, hash));
     }
 
     void ReadTemplateHash(RdbType type)
@@ -201,6 +227,19 @@ sealed class ValueDigest(RdbInput input, long expiryCutoff)
         if (expiry <= 0 || expiry > expiryCutoff)
         {
             Add(name, value, Math.Max(0, expiry));
+        }
+    }
+
+    /// <summary>Adds a set member. One without a TTL counts as it does in a set that has no TTLs.</summary>
+    void AddMember(long member, long expiry)
+    {
+        if (expiry == 0)
+        {
+            Add(member);
+        }
+        else if (expiry > expiryCutoff)
+        {
+            Add(member, expiry);
         }
     }
 

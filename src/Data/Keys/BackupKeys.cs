@@ -48,11 +48,14 @@ public static class BackupKeys
     {
         RdbType.String => "string",
         RdbType.List or RdbType.ListZiplist or RdbType.ListOfZiplists or RdbType.ListOfListpacks => "list",
-        RdbType.Set or RdbType.SetOfIntegers or RdbType.SetListpack => "set",
+        RdbType.Set or RdbType.SetOfIntegers or RdbType.SetListpack or RdbType.SetListpackWithTtls
+            or RdbType.SetWithTtls => "set",
         RdbType.SortedSet or RdbType.SortedSetWithTextScores or RdbType.SortedSetZiplist
             or RdbType.SortedSetListpack => "zset",
         RdbType.Module => "module",
         RdbType.Array => "array",
+        RdbType.Bitmap => "bitmap",
+        RdbType.ValkeyPathHash => "pathhash",
         _ => value.IsStream ? "stream" : "hash",
     };
 }

@@ -97,7 +97,7 @@ sealed class HashTemplates(RdbInput input)
         }
 
         var names = type == RdbType.TemplateListpack ? ReadOwnNames() : null;
-        var pack = ReadString();
+        var pack = BackLengths.ReadListpack(input);
         var entries = Listpack.Entries(pack);
         names ??= ulong.TryParse(entries.FirstOrDefault().Span, out var number) ? Find(number) : throw Damaged();
         return entries.Count() == names.Count + 1 ? (names, pack) : throw Damaged();
@@ -107,7 +107,7 @@ sealed class HashTemplates(RdbInput input)
 
     List<ReadOnlyMemory<byte>> ReadOwnNames() => input.ReadNumber() switch
     {
-        PackedNames => Buffer(Listpack.Entries(ReadString()), RdbInput.MaxBuffered),
+        PackedNames => Buffer(Listpack.Entries(BackLengths.ReadListpack(input)), RdbInput.MaxBuffered),
         PlainNames => Buffer(ReadPlainNames(), RdbInput.MaxBuffered),
         var form => throw input.Unsupported($"a hash template of the form {form}"),
     };

@@ -45,10 +45,16 @@ static class RdbConversion
             to.WriteInt64(expiry);
         }
 
+        if (reader.Times.IsBlessed)
+        {
+            to.WriteByte(version.HasBlessMarks ? (byte)Opcode.Blessed : throw new TransferException(
+                Failure.UnsupportedData, "there are BLESS marks, which this server lacks: use Redis 8.12 or later"));
+        }
+
         var written = RdbPayloads.ChooseType(reader.Type, version);
         to.WriteByte((byte)written);
         to.WriteString(reader.Key);
-        RdbPayloads.CopyAs(reader.Value, written, to);
+        RdbPayloads.CopyAs(reader.Value, written, version.BackLengthForm, to);
     }
 
     public static void End(Stream to)

@@ -43,6 +43,9 @@ sealed class RdbInput(Stream stream)
         }
     }
 
+    /// <summary>The form in which listpacks are echoed. Null leaves them as they are.</summary>
+    public BackLengthForm? EchoedForm { get; set; }
+
     /// <summary>Statistics on the strings that were read since this was last set.</summary>
     public StringSizes Sizes { get; set; }
 
@@ -80,6 +83,61 @@ sealed class RdbInput(Stream stream)
         buffer.SetLength(0);
         CopyString(buffer, MaxBuffered);
         return buffer.Written();
+    }
+
+    /// <summary>Decodes the next string, of any length, to a seekable stream that the caller disposes.</summary>
+    public Stream ReadLongString()
+    {
+        var buffer = CreateBufferForString();
+        try
+        {
+            CopyString(buffer, ulong.MaxValue);
+            buffer.Position = 0;
+            return buffer;
+        }
+        catch
+        {
+            buffer.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Creates a buffer that can hold the next string: in memory, or on disk for a long one.</summary>
+    public Stream CreateBufferForString()
+    {
+        var length = PeekStringLength();
+        try
+        {
+            return length <= MaxBuffered ? new MemoryStream() : ScratchFile.Create();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // For this reason, the operator repeats a restore in a Job that has a volume for temporary files.
+            throw new TransferException(
+                Failure.UnknownFormat,
+                $"a packed value of {length:N0} bytes needs a temporary file ({error.Message}): "
+                + "set TMPDIR to a writable folder");
+        }
+    }
+
+    /// <summary>Returns the decoded length of the next string without consuming it, or 0 for an integer.</summary>
+    public ulong PeekStringLength()
+    {
+        const int MaxHeadLength = 19;
+        var head = Peek(MaxHeadLength);
+        if (head is [Compressed, var first, ..])
+        {
+            head = head[Math.Min(head.Length, first switch { < 0x40 => 2, < 0x80 => 3, 0x80 => 6, _ => 10 })..];
+        }
+
+        return head switch
+        {
+            [< 0x40 and var only, ..] => only,
+            [< 0x80 and var high, var low, ..] => (ulong)(((high & 0x3f) << 8) | low),
+            [0x80, _, _, _, _, ..] => BinaryPrimitives.ReadUInt32BigEndian(head[1..]),
+            [0x81, ..] and { Length: > 8 } => BinaryPrimitives.ReadUInt64BigEndian(head[1..]),
+            _ => 0,
+        };
     }
 
     /// <summary>Decodes the next string to a stream, in chunks.</summary>
@@ -168,7 +226,10 @@ sealed class RdbInput(Stream stream)
         return new TransferException(
             Failure.UnknownFormat,
             $"the file has {what}, which Slotwise cannot read: restore it by spec.restoreFrom, into a cluster whose "
-            + "image can load it");
+            + "image can load it")
+        {
+            UnknownContent = what,
+        };
     }
 
     ulong ReadNumber(byte first) => first switch

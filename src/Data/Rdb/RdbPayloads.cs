@@ -10,22 +10,18 @@ static class RdbPayloads
     {
         var written = ChooseType(value.Type, target);
         to.WriteByte((byte)written);
-        return CopyAs(value, written, to);
+        return CopyAs(value, written, target.BackLengthForm, to);
     }
 
     public static RdbType ChooseType(RdbType type, RdbVersion target) =>
-        target.NearestSupported(type) ?? throw new TransferException(Failure.UnsupportedData, type switch
-        {
-            RdbType.Array => "there are arrays, which these servers lack: use Redis 8.8 or later",
-            RdbType.ValkeyPathHash => "there are path hashes, which these servers lack: use Valkey 9.2 or later",
-            _ => "there are hash fields with TTLs, which these servers lack: use Redis 7.4, Valkey 9 or later",
-        });
+        target.NearestSupported(type) ?? throw Unsupported(type);
 
     /// <summary>Converts a value to the given RDB type and writes it, without the leading type byte.</summary>
-    public static ulong? CopyAs(RdbValue value, RdbType written, Stream to)
+    public static ulong? CopyAs(RdbValue value, RdbType written, BackLengthForm form, Stream to)
     {
         var (input, type) = value;
         ulong? module = null;
+        input.EchoedForm = form;
         input.Echo = to;
         switch (type)
         {
@@ -37,6 +33,9 @@ static class RdbPayloads
                 break;
             case RdbType.SetListpack or RdbType.HashListpackWithTtls or RdbType.EarlyHashListpackWithTtls:
                 ExpandListpack(input, type, to);
+                break;
+            case RdbType.SetListpackWithTtls:
+                ExpandSetWithoutTtls(input, to);
                 break;
             case RdbType.HashWithTtls or RdbType.EarlyHashWithTtls:
                 HashForValkey(input, type, to);
@@ -56,7 +55,31 @@ static class RdbPayloads
         }
 
         input.Echo = null;
+        input.EchoedForm = null;
         return module;
+    }
+
+    static TransferException Unsupported(RdbType type) => new(Failure.UnsupportedData, type switch
+    {
+        RdbType.Array => "there are arrays, which these servers lack: use Redis 8.8 or later",
+        RdbType.Bitmap => "there are compressed bitmaps, which these servers lack: use Redis 8.12 or later",
+        RdbType.SetWithTtls => "there are set members with TTLs, which these servers lack: use Redis 8.12 or later",
+        RdbType.ValkeyPathHash => "there are path hashes, which these servers lack: use Valkey 9.2 or later",
+        _ => "there are hash fields with TTLs, which these servers lack: use Redis 7.4, Valkey 9 or later",
+    });
+
+    /// <summary>Expands a listpack that has an expiry after each member, provided that all of them are 0.</summary>
+    static void ExpandSetWithoutTtls(RdbInput input, Stream to)
+    {
+        input.Echo = null;
+        input.ReadInt64();
+        var members = Listpack.Entries(input.ReadString(new MemoryStream()).ToArray()).Chunk(2).ToList();
+        to.WriteNumber((ulong)members.Count);
+        foreach (var member in members)
+        {
+            var hasTtl = member is [_, var expiry] ? !expiry.Span.SequenceEqual("0"u8) : throw Listpack.Damaged();
+            to.WriteString(hasTtl ? throw Unsupported(RdbType.SetWithTtls) : member[0].Span);
+        }
     }
 
     /// <summary>Expands a listpack set or hash. A hash has three entries per field: name, value, expiry or 0.</summary>

@@ -24,6 +24,7 @@ sealed class RdbReader : IDisposable
 
     public enum Opcode : byte
     {
+        Blessed = 241,
         HashTemplate = 242,
         ValkeySlotImport = 243,
         SlotSizes = 244,
@@ -134,6 +135,9 @@ sealed class RdbReader : IDisposable
             case Opcode.IdleTime:
                 Times = Times with { IdleSeconds = (long)Input.ReadNumber() };
                 break;
+            case Opcode.Blessed when _version.HasBlessMarks:
+                Times = Times with { IsBlessed = true };
+                break;
             case Opcode.TableSizes or Opcode.SlotSizes:
                 Input.SkipNumbers(code == Opcode.TableSizes ? 2 : 3);
                 break;
@@ -179,6 +183,10 @@ sealed class RdbReader : IDisposable
             "aof-preamble" => _origin with { IsAofPreamble = number == 1 },
             "ctime" when number is > 0 and < uint.MaxValue =>
                 _origin with { SavedAt = DateTimeOffset.FromUnixTimeSeconds(number) },
+            "redis-ver" or "valkey-ver" => _origin with
+            {
+                BackLengthForm = BackLengths.FormOf(name == "valkey-ver", Encoding.ASCII.GetString(value)),
+            },
             "repl-id" => _origin with { ReplicationId = Encoding.ASCII.GetString(value) },
             "repl-offset" => _origin with { Offset = number },
             _ => _origin,
@@ -206,7 +214,11 @@ sealed class RdbReader : IDisposable
 /// <param name="IsAofPreamble">Set by servers before 7.0, whose AOF commands follow in the same file.</param>
 /// <param name="ReplicationId">The ID that a master shares with its replicas, or null without replicas.</param>
 readonly record struct RdbOrigin(
-    bool IsAofBase, bool IsAofPreamble, string? ReplicationId, long Offset, DateTimeOffset? SavedAt);
+    bool IsAofBase, bool IsAofPreamble, string? ReplicationId, long Offset, DateTimeOffset? SavedAt)
+{
+    /// <summary>The form of listpacks that the server which wrote the file needs.</summary>
+    public BackLengthForm BackLengthForm { get; init; }
+}
 
 /// <summary>A value that has not been read yet, at the input's current position.</summary>
 readonly record struct RdbValue(RdbInput Input, RdbType Type)
@@ -214,9 +226,14 @@ readonly record struct RdbValue(RdbInput Input, RdbType Type)
     public bool IsStream =>
         Type is RdbType.Stream1 or RdbType.Stream2 or RdbType.Stream3 or RdbType.Stream4 or RdbType.Stream5;
 
+    /// <summary>Whether it is a hash whose fields, or a set whose members, may have TTLs.</summary>
     public bool HasFieldTtls =>
-        Type is (>= RdbType.EarlyHashWithTtls and <= RdbType.HashListpackWithTtls) or RdbType.ValkeyHashWithTtls;
+        Type is (>= RdbType.EarlyHashWithTtls and <= RdbType.HashListpackWithTtls) or RdbType.ValkeyHashWithTtls
+            or RdbType.SetListpackWithTtls or RdbType.SetWithTtls;
 }
 
-/// <summary>A key's expiry in Unix milliseconds, and its LRU idle time or LFU frequency.</summary>
-readonly record struct KeyTimes(long? Expiry, long? IdleSeconds = null, long? Frequency = null);
+/// <summary>
+/// What decides when a server removes a key: its expiry in Unix milliseconds, its LRU idle time or LFU frequency, and
+/// whether BLESS protects it from eviction.
+/// </summary>
+readonly record struct KeyTimes(long? Expiry, long? IdleSeconds = null, long? Frequency = null, bool IsBlessed = false);

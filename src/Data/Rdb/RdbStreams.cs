@@ -10,7 +10,7 @@ static class RdbStreams
         Repeat(input, () =>
         {
             input.SkipString();
-            input.SkipString();
+            BackLengths.SkipListpack(input);
         });
         input.SkipNumbers(type == RdbType.Stream1 ? 3 : 8);
         Repeat(input, ReadGroup);

@@ -42,6 +42,11 @@ enum RdbType
     TemplateArray = 31,
     TemplateArrayByNumber = 32,
 
+    /// <summary>A compressed bitmap. This and the next two types are from Redis 8.12.</summary>
+    Bitmap = 33,
+    SetListpackWithTtls = 34,
+    SetWithTtls = 35,
+
     /// <summary>From 22 on, type numbers have different meanings in Valkey and in Redis.</summary>
     ValkeyHashWithTtls = 256 + 22,
     ValkeyPathHash = 256 + 23,
@@ -56,6 +61,26 @@ readonly record struct RdbVersion(int Number)
     public bool IsValkey => Number >= 80;
 
     public bool HasTemplates => Supports(RdbType.TemplateArray);
+
+    /// <summary>Whether keys can have a BLESS mark, which protects them from eviction.</summary>
+    public bool HasBlessMarks => Supports(RdbType.Bitmap);
+
+    /// <summary>The form of listpacks that the server needs. It varies among the servers of one RDB version.</summary>
+    public BackLengthForm BackLengthForm { get; init; }
+
+    /// <summary>Returns the format that all of these servers accept.</summary>
+    /// <param name="servers">Each server's INFO and a dump payload, which ends with its version and a checksum.</param>
+    public static RdbVersion AcceptedBy(params IReadOnlyList<(RedisInfo Info, byte[] Payload)> servers)
+    {
+        var forms = servers
+            .Select(one => BackLengths.FormOf(one.Info.IsValkey, one.Info.ValkeyVersion ?? one.Info.RedisVersion))
+            .Distinct()
+            .ToList();
+        return new(servers.Min(one => BinaryPrimitives.ReadUInt16LittleEndian(one.Payload.AsSpan(^10))))
+        {
+            BackLengthForm = forms is [var form] ? form : BackLengthForm.Mixed,
+        };
+    }
 
     /// <summary>Parses an RDB header. Returns null if the bytes do not start with one.</summary>
     public static RdbVersion? Of(ReadOnlySpan<byte> start)
@@ -74,7 +99,8 @@ readonly record struct RdbVersion(int Number)
     /// <summary>Returns the closest type that a server of this version supports, or null if there is none.</summary>
     public RdbType? NearestSupported(RdbType type) => Supports(type) ? type : type switch
     {
-        RdbType.SetListpack => RdbType.Set,
+        // A listpack keeps its type when its last member TTL is removed. The conversion refuses one that has a TTL.
+        RdbType.SetListpack or RdbType.SetListpackWithTtls => RdbType.Set,
         RdbType.Stream5 => NearestSupported(RdbType.Stream4),
         RdbType.Stream4 => NearestSupported(RdbType.Stream3),
         RdbType.Stream3 => RdbType.Stream2,
@@ -97,6 +123,7 @@ readonly record struct RdbVersion(int Number)
         RdbType.Stream4 => Number >= 13,
         <= RdbType.Array => Number >= 14,
         RdbType.TemplateListpack or RdbType.TemplateArray => Number >= 15,
+        >= RdbType.Bitmap and <= RdbType.SetWithTtls => Number >= 17,
         _ => false,
     };
 }

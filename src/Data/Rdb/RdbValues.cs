@@ -22,16 +22,29 @@ static class RdbValues
             case RdbType.ValkeyPathHash:
                 SkipPaths(input);
                 break;
-            case RdbType.HashWithTtls or RdbType.EarlyHashWithTtls:
-                input.Take(type == RdbType.HashWithTtls ? sizeof(long) : 0);
+            case RdbType.HashWithTtls or RdbType.SetWithTtls:
+                input.ReadInt64();
+                SkipElements(input, type);
+                break;
+            case RdbType.EarlyHashWithTtls:
                 SkipElements(input, RdbType.HashWithTtls);
                 break;
-            case RdbType.HashListpackWithTtls:
+            case RdbType.HashListpackWithTtls or RdbType.SetListpackWithTtls:
                 input.ReadInt64();
+                BackLengths.SkipListpack(input);
+                break;
+            case RdbType.HashListpack or RdbType.SortedSetListpack or RdbType.SetListpack
+                or RdbType.EarlyHashListpackWithTtls:
+                BackLengths.SkipListpack(input);
+                break;
+            case RdbType.ListOfListpacks:
+                SkipListNodes(input);
+                break;
+            case RdbType.Bitmap:
+                input.SkipNumbers(1);
                 input.SkipString();
                 break;
-            case (>= RdbType.List and <= RdbType.SortedSet)
-                or RdbType.ListOfZiplists or RdbType.ListOfListpacks or RdbType.ValkeyHashWithTtls:
+            case (>= RdbType.List and <= RdbType.SortedSet) or RdbType.ListOfZiplists or RdbType.ValkeyHashWithTtls:
                 SkipElements(input, type);
                 break;
             default:
@@ -73,7 +86,7 @@ static class RdbValues
     {
         for (var left = input.ReadNumber(); left > 0; left--)
         {
-            input.SkipNumbers(type is RdbType.ListOfListpacks or RdbType.HashWithTtls ? 1 : 0);
+            input.SkipNumbers(type is RdbType.HashWithTtls or RdbType.SetWithTtls ? 1 : 0);
             input.SkipString();
             if (type is RdbType.Hash or RdbType.HashWithTtls or RdbType.ValkeyHashWithTtls)
             {
@@ -88,6 +101,22 @@ static class RdbValues
                 RdbType.SortedSetWithTextScores => input.ReadByte() is < 253 and var digits ? digits : 0,
                 _ => 0,
             });
+        }
+    }
+
+    static void SkipListNodes(RdbInput input)
+    {
+        const int PackedNode = 2;
+        for (var left = input.ReadNumber(); left > 0; left--)
+        {
+            if (input.ReadNumber() == PackedNode)
+            {
+                BackLengths.SkipListpack(input);
+            }
+            else
+            {
+                input.SkipString();
+            }
         }
     }
 

@@ -58,6 +58,23 @@ static class ReplayHosts
             $"{name} cannot be replayed by {string.Join(", nor by ", failures)}. Remove that cause, or {remedy}");
     }
 
+    /// <summary>
+    /// Runs a server, and again with an unprotected cluster bus if it refuses to start without TLS, as Redis 8.12 does.
+    /// Older servers refuse that directive. The bus is bound to loopback.
+    /// </summary>
+    /// <param name="run">Runs the server with these additional settings.</param>
+    public static T RunWithPlainBus<T>(Func<string, T> run)
+    {
+        try
+        {
+            return run("");
+        }
+        catch (IOException error) when (error.Message == ReplayLog.BusProtected)
+        {
+            return run("cluster-bus-port-protected-mode no\n");
+        }
+    }
+
     public static int FindFreePort()
     {
         using var free = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

@@ -4,6 +4,7 @@ namespace Slotwise.Data.Replays;
 sealed class ReplayLog
 {
     public const string PortTaken = "another process has taken its port";
+    public const string BusProtected = "cluster-bus-port-protected-mode is enabled";
 
     const string LoadingErrorMarker = "AOF-loading-client: ";
     const string ReplicaErrorMarker = "is sending an error to its ";
@@ -52,12 +53,19 @@ sealed class ReplayLog
             {
                 _cause = PortTaken;
             }
+            else if (line.Contains(BusProtected, StringComparison.Ordinal))
+            {
+                _cause = BusProtected;
+            }
             else if (!line.Contains(" * ", StringComparison.Ordinal) && HasAny(line, Causes))
             {
                 _cause ??= Quote(line.Split(" # ", 2)[^1]);
             }
         }
     }
+
+    /// <summary>Forgets why an earlier server has failed.</summary>
+    public void ClearCause() => _cause = null;
 
     /// <summary>Checks the commands that failed in a replay, and throws unless all are harmless.</summary>
     /// <param name="isModuleCommand">Identifies module commands, which may be replicated even if they failed.</param>

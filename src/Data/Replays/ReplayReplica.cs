@@ -30,11 +30,16 @@ sealed class ReplayReplica(StandInMaster master, Server control, CancellationTok
     /// <param name="onModuleData">Called for each module whose non-key data is skipped.</param>
     public void Load(RdbReader reader, Action<string> onModuleData)
     {
-        // Every dump payload ends with the server's RDB version and a checksum.
         var payload = ServerCommands.FunctionDump.Read(Run(ServerCommands.FunctionDump));
-        var version = new RdbVersion(BinaryPrimitives.ReadUInt16LittleEndian(payload.AsSpan(^10)));
+        var version = RdbVersion.AcceptedBy((control.Info, payload));
         reader.OnModuleData = id => onModuleData(RdbValues.NameOfModule(id));
-        master.SendBase(to => RdbConversion.Copy(reader, version, to));
+        Load(to => RdbConversion.Copy(reader, version, to));
+    }
+
+    /// <param name="write">Writes an RDB file that the server can load as it is.</param>
+    public void Load(Action<Stream> write)
+    {
+        master.SendBase(write);
         Await(info => info.IsMasterLinkUp);
     }
 

@@ -40,8 +40,20 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
 
     /// <summary>Starts the temporary server, passes it to <paramref name="use"/>, and stops it afterwards.</summary>
     /// <exception cref="IOException">The server has failed.</exception>
-    public T Run<T>(Func<ReplayReplica, CancellationToken, T> use, CancellationToken token)
+    public T Run<T>(Func<ReplayReplica, CancellationToken, T> use, CancellationToken token) =>
+        ReplayHosts.RunWithPlainBus(more => Run(more, use, token));
+
+    /// <summary>Scans what the temporary replay server has logged so far for failed commands.</summary>
+    public void ReadLog()
     {
+        RotateLog();
+        RotateLog();
+    }
+
+    T Run<T>(string moreSettings, Func<ReplayReplica, CancellationToken, T> use, CancellationToken token)
+    {
+        _exitCode = null;
+        log.ClearCause();
         host.CreateDirectory(token);
         try
         {
@@ -49,7 +61,7 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
             using var kill = new CancellationTokenSource();
             using var closing = stop.Token.Register(master.Dispose);
-            var port = Configure(master, token);
+            var port = Configure(master, moreSettings, token);
             var running = Workers.Start(() => RunServer(stop, kill.Token));
             try
             {
@@ -73,13 +85,6 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
         }
     }
 
-    /// <summary>Scans what the temporary replay server has logged so far for failed commands.</summary>
-    public void ReadLog()
-    {
-        RotateLog();
-        RotateLog();
-    }
-
     T Use<T>(
         StandInMaster master, int port, Func<ReplayReplica, CancellationToken, T> use, CancellationTokenSource stop)
     {
@@ -101,14 +106,14 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
         }
     }
 
-    int Configure(StandInMaster master, CancellationToken token)
+    int Configure(StandInMaster master, string moreSettings, CancellationToken token)
     {
         var port = ReplayHosts.FindFreePort();
         var role = HasClusterMode
             ? $"cluster-enabled yes\ncluster-port {ReplayHosts.FindFreePort()}\ncluster-replica-no-failover yes"
             : $"databases 1024\nreplicaof 127.0.0.1 {master.Port}";
         var logins = $"requirepass {master.Password}\nmasterauth {master.Password}";
-        Write(IReplayHost.Settings, $"{Settings}\nport {port}\n{logins}\n{role}\n");
+        Write(IReplayHost.Settings, $"{Settings}\nport {port}\n{logins}\n{role}\n{moreSettings}");
         var (ofMaster, own) = (new string('a', 40), new string('b', 40));
         Write("nodes.conf", $"""
             {ofMaster} 127.0.0.1:{master.Port}@{master.BusPort} master - 0 0 1 connected

@@ -46,10 +46,16 @@ sealed class TemporaryServer(IReadOnlyList<IReplayHost> hosts)
 
         const string Remedy = "load a copy into the kind of server that wrote it, and use the dump of SAVE";
         return ReplayHosts.TryEach(
-            hosts, name, Remedy, (host, limit) => Run(host, FindVersion(host, limit), fill, limit), token);
+            hosts,
+            name,
+            Remedy,
+            (host, limit) =>
+                ReplayHosts.RunWithPlainBus(more => Run(host, FindVersion(host, limit), more, fill, limit)),
+            token);
     }
 
-    static ReplayResult Run(IReplayHost host, RdbVersion version, Action<ReplayFile> fill, CancellationToken token)
+    static ReplayResult Run(
+        IReplayHost host, RdbVersion version, string moreSettings, Action<ReplayFile> fill, CancellationToken token)
     {
         host.CreateDirectory(token);
         try
@@ -57,7 +63,7 @@ sealed class TemporaryServer(IReadOnlyList<IReplayHost> hosts)
             ReplayFile file = null!;
             host.Write("appendonly.aof", stream => file = Write(stream, version, fill), token);
             var settings = $"{Settings}\n{(file.NeedsClusterMode ? DescribeClusterMode() : "databases 1024")}\n";
-            host.Write(IReplayHost.Settings, stream => stream.Write(Encoding.ASCII.GetBytes(settings)), token);
+            host.Write(IReplayHost.Settings, to => to.Write(Encoding.ASCII.GetBytes(settings + moreSettings)), token);
             var exitCode = host.Run(token);
             var log = new ReplayLog();
             log.Read(host.OpenFile(IReplayHost.Log, token));
@@ -98,10 +104,13 @@ sealed class TemporaryServer(IReadOnlyList<IReplayHost> hosts)
     {
         if (!_versions.TryGetValue(host, out var version))
         {
-            using var dump = Run(host, version: default, fill: _ => { }, token).Dump;
+            using var dump = Run(host, version: default, moreSettings: "", fill: _ => { }, token).Dump;
             var header = new byte[RdbVersion.HeaderLength];
             dump.ReadExactly(header);
             version = RdbVersion.Of(header) ?? throw new IOException("it writes no RDB file");
+            dump.Position = 0;
+            using var reader = new RdbReader(dump);
+            version = version with { BackLengthForm = reader.ReadOrigin().BackLengthForm };
             _versions[host] = version;
         }
 

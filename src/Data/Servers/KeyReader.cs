@@ -18,6 +18,7 @@ sealed class KeyReader : IDisposable
     readonly BulkConnection _connection;
     readonly RdbInput _input;
     readonly bool _isRedis6;
+    readonly bool _readsMarks;
     readonly RdbVersion _types;
     readonly CancellationToken _token;
     long _left;
@@ -36,6 +37,16 @@ sealed class KeyReader : IDisposable
         var touches = own.Send([new("CLIENT", "NO-TOUCH", "ON")], token)[0].IsError;
         AffectsEviction = touches && own.Info["maxmemory"] != "0"
             && own.Info["maxmemory_policy"]?.Split('-') is [_, "lru" or "lfu"];
+        try
+        {
+            _readsMarks = BlessMarks.CanQuery(own, token);
+        }
+        catch
+        {
+            own.Dispose();
+            throw;
+        }
+
         _token = token;
         _connection = new BulkConnection(own, 16 << 10, token);
         _input = new RdbInput(new SourceStream(ReadPayload));
@@ -138,7 +149,7 @@ sealed class KeyReader : IDisposable
         foreach (var group in groups)
         {
             var now = ReadTime();
-            if (HasRun(commands: 3 + (2 * group.Length)))
+            if (HasRun(commands: 3 + ((_readsMarks ? 3 : 2) * group.Length)))
             {
                 ReadValues(group, now, RedisInfo.Parse(ReadText()), key =>
                 {
@@ -196,6 +207,11 @@ sealed class KeyReader : IDisposable
         foreach (var key in keys)
         {
             _connection.WriteCommand(_isRedis6 ? "PTTL" : "PEXPIRETIME", key);
+            if (_readsMarks)
+            {
+                _connection.WriteCommand(BlessMarks.Query(key));
+            }
+
             _connection.WriteCommand("DUMP", key);
         }
     }
@@ -211,8 +227,9 @@ sealed class KeyReader : IDisposable
         {
             // -2 means that the key did not exist. If DUMP finds it, it was created between the two commands.
             var time = ReadNumberOrRedirect();
+            var isBlessed = _readsMarks && BlessMarks.ReadReply(_connection);
             ReadValue(
-                new DumpedKey(key, time >= 0 ? time + now : null, position),
+                new DumpedKey(key, time >= 0 ? time + now : null, position) { IsBlessed = isBlessed },
                 time is null ? null : time == -2 ? read => take(read with { Value = null }) : take);
         }
     }
@@ -308,4 +325,7 @@ sealed record DumpedKey(byte[] Name, long? Expiry, RedisInfo? Position)
     public RdbValue? Value { get; init; }
 
     public long Length { get; init; }
+
+    /// <summary>Whether BLESS protects the key from eviction.</summary>
+    public bool IsBlessed { get; init; }
 }

@@ -17,7 +17,12 @@ sealed class CommandKeys(Server source, Func<RedisCommand, RespValue> queryOther
         "CLUSTER", "FLUSHALL", "FLUSHDB", "SWAPDB", "TRIMSLOTS", "SFLUSH",
     ];
 
-    readonly Dictionary<string, Description> _described = new() { ["XGROUP"] = new((2, 2, 1), IsOnHash: false) };
+    /// <summary>The commands seen so far. It starts with the internal ones, which COMMAND hides from clients.</summary>
+    readonly Dictionary<string, Description> _described = new()
+    {
+        ["BITCONVERT"] = new((1, 1, 1)),
+        ["BITROAROP"] = new((2, -1, 1)),
+    };
 
     public LogEntry Describe(StreamCommand command)
     {
@@ -26,16 +31,19 @@ sealed class CommandKeys(Server source, Func<RedisCommand, RespValue> queryOther
             return new LogEntry(command, []);
         }
 
-        if (!_described.TryGetValue(command.Name, out var description))
+        var description = Find(command.Name);
+        if (description.HasSubcommands)
         {
-            description = QueryInfo(command.Name);
-            _described[command.Name] = description;
+            description = Find($"{command.Name}|{command.Word(1)}");
         }
 
-        return new LogEntry(command, FindKeys(command, description.Positions), description.IsOnHash);
+        return new LogEntry(command, FindKeys(command, description.Positions), description.IsOnHashOrSet);
     }
 
     static bool Lists(RespValue list, string word) => list.Items.ToArray().Any(item => item.AsText() == word);
+
+    Description Find(string name) =>
+        _described.TryGetValue(name, out var known) ? known : _described[name] = QueryInfo(name);
 
     byte[][]? FindKeys(StreamCommand command, (long First, long Last, long Step)? positions)
     {
@@ -64,14 +72,18 @@ sealed class CommandKeys(Server source, Func<RedisCommand, RespValue> queryOther
     {
         var reply = source.Check("COMMAND INFO", Send(new("COMMAND", "INFO", name)));
         var fields = reply.Items is [var one] ? one.Items : [];
-        var isOnHash = fields.Length > 6 && Lists(fields[6], "@hash");
+        var description = new Description(Positions: null)
+        {
+            IsOnHashOrSet = fields.Length > 6 && (Lists(fields[6], "@hash") || Lists(fields[6], "@set")),
+            HasSubcommands = fields.Length > 9 && !fields[9].Items.IsEmpty,
+        };
         return fields.Length > 5
             && !Lists(fields[2], "movablekeys")
             && fields[3].TryGetInteger(out var first)
             && fields[4].TryGetInteger(out var last)
             && fields[5].TryGetInteger(out var step)
-                ? new((first, last, step), isOnHash)
-                : new(Positions: null, isOnHash);
+                ? description with { Positions = (first, last, step) }
+                : description;
     }
 
     byte[][] QueryKeys(StreamCommand command)
@@ -91,5 +103,11 @@ sealed class CommandKeys(Server source, Func<RedisCommand, RespValue> queryOther
 
     /// <summary>What COMMAND reports about a Redis command.</summary>
     /// <param name="Positions">Which arguments are keys, or null if that depends on the arguments.</param>
-    sealed record Description((long First, long Last, long Step)? Positions, bool IsOnHash);
+    sealed record Description((long First, long Last, long Step)? Positions)
+    {
+        public bool IsOnHashOrSet { get; init; }
+
+        /// <summary>Whether it is a container, such as XGROUP. Each subcommand has its own key positions.</summary>
+        public bool HasSubcommands { get; init; }
+    }
 }

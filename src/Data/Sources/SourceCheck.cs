@@ -123,7 +123,13 @@ public static class SourceCheck
         var keyspace = server.Info[$"db{master.Choice.SourceDatabase}"];
         if (keyspace?.Split(',', '=') is [.., "subexpiry" or "keys_with_volatile_items", not "0"])
         {
-            warnings.Add("it has hash fields with TTLs, which need Redis 7.4, Valkey 9 or later in spec.image");
+            warnings.Add("it has hash fields with TTLs, which need Redis 7.4, Valkey 9 or later in spec.image"
+                + (server.Info.BlessedKeys is null ? "" : ", or set members with TTLs, which need Redis 8.12"));
+        }
+
+        if (server.Info.BlessedKeys > 0)
+        {
+            warnings.Add("it has keys with BLESS marks, which only Redis 8.12 or later in spec.image keeps");
         }
 
         return types;

@@ -111,6 +111,10 @@ public static class ArchiveStatus
                 "FilesMissing",
                 problem,
                 $"slotwise backup list {cluster.Name} -n {cluster.Namespace} shows what can still be restored"),
+            { UnreadableBase: { } problem } => new(
+                "BaseUnreadable",
+                $"{problem}, which Slotwise cannot read, so point-in-time recovery may fail",
+                "upgrade Slotwise, or delete such keys and order new bases. Until then, make backups"),
             { FailingBases: { } problem } => new("BasesFailing", $"no new base is stored, {Effect}", problem),
             { OldestBaseAt: { } at } when report.At - at > MaxBaseAge =>
                 new("BasesFailing", $"a shard has had no new base since {HistoryTime.Format(at)}, {Effect}", logs),

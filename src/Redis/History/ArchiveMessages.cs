@@ -48,6 +48,9 @@ public sealed record ArchiveReport(DateTimeOffset At, HistorySummary History)
     /// </summary>
     public string? FailingBases { get; init; }
 
+    /// <summary>What Slotwise cannot read in a shard's last base, such as a type of a newer server.</summary>
+    public string? UnreadableBase { get; init; }
+
     public string? MissingFiles { get; init; }
 
     public string? UnreplayableCommands { get; init; }

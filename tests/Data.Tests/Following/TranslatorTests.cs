@@ -32,6 +32,23 @@ public sealed class TranslatorTests
     public void Commands_become_changes(string log, string expected) =>
         Assert.Equal(expected, Describe(Translate(log, hasLateTtls: false)));
 
+    [Theory]
+    [InlineData("BLESS SET {a} NO-EVICT", "BLESS SET {a} NO-EVICT (None)")]
+    [InlineData("SET {a} 1; MSET {b} 1; DEL {c}", "SET {a} 1 (None); SET {b} 1 (None); Deleted {c}")]
+    [InlineData("SPEXPIREAT {a} 5 MEMBERS 1 x", "SPEXPIREAT {a} 5 MEMBERS 1 x (SetsFieldTtls)")]
+    [InlineData("SADDEX {a} PXAT 5 MEMBERS 1 x", "SADDEX {a} PXAT 5 MEMBERS 1 x (SetsFieldTtls)")]
+    [InlineData("SMOVE {a} {b} x", "SREM {a} x (None); Reread {b}")]
+    [InlineData("BITCONVERT {a}; SETBIT {a} 7 1", "Reread {a}; SETBIT {a} 7 1 (None)")]
+    [InlineData("BITROAROP OR {a} x{a}", "Reread {a}")]
+    public void Marks_member_TTLs_and_bitmaps_of_Redis_8_12_are_kept(string log, string expected) =>
+        Assert.Equal(expected, Describe(Translate(log, hasLateTtls: false, isRedis812: true)));
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void SREM_proves_a_client_only_where_members_cannot_expire(bool isRedis812) =>
+        Assert.Equal(!isRedis812, Translate("SREM {a} x", hasLateTtls: false, isRedis812: isRedis812).Writes);
+
     /// <summary>The keys of database 1 that begin with "in" are chosen.</summary>
     [Theory]
     [InlineData("SELECT 0; INCR in{a}; FLUSHDB; SWAPDB 0 2; MOVE in{a} 2; COPY in{a} in{b}; NEW", "")]
@@ -70,13 +87,13 @@ public sealed class TranslatorTests
         Assert.Equal((findings, writes), (translation.Hazards.Count, translation.Writes));
     }
 
-    static Translation Translate(string log, bool hasLateTtls, KeyChoice? choice = null)
+    static Translation Translate(string log, bool hasLateTtls, KeyChoice? choice = null, bool isRedis812 = false)
     {
         var entries = log.Split("; ").Select(line => line.Split(' ')).Select((words, index) => new LogEntry(
             new StreamCommand(words[0], [.. words.Select(Encoding.ASCII.GetBytes)], words.Length, index + 1),
             [.. words.Where(word => word[^1] == '}').Select(Encoding.ASCII.GetBytes)],
-            IsOnHash: words[0][0] == 'H'));
-        var context = new LogContext(0, 0, IsClusterSource: false, hasLateTtls);
+            IsOnHashOrSet: words[0][0] == 'H'));
+        var context = new LogContext(0, 0, IsClusterSource: false, hasLateTtls) { IsRedis812OrLater = isRedis812 };
         return Translator.Translate(entries, context, choice ?? KeyChoice.None);
     }
 

@@ -30,6 +30,29 @@ public sealed class BadHistoryTests
     }
 
     [Fact]
+    public async Task A_base_that_only_a_server_can_read_is_reported_at_once_and_replayed_unchanged()
+    {
+        await using var rig = await ArchiveRig.StartAsync("redis 7.0");
+        var tooLong = new byte[Rdb.RdbInput.MaxBuffered + 1];
+        await rig.Cluster.RunAsync("SET", tooLong, 1);
+        await rig.Cluster.RunAsync("SET", "based", 1);
+        var archiver = rig.Start();
+
+        await archiver.AwaitSecondAsync();
+
+        Assert.Matches("^a base from redis 7.0.* has a key or packed value of", archiver.Report.UnreadableBase);
+        await rig.Cluster.RunAsync("DEL", tooLong);
+        await rig.Cluster.RunAsync("SET", "later", 1);
+        Assert.Equal(["based", "later"], rig.ReadKeys(await archiver.AwaitSecondAsync()));
+        Assert.Equal((1, true), (rig.Bases, archiver.Report.UnreadableBase is not null));
+
+        // A new archiver may be of a release that can read it, so it tries once more.
+        await archiver.StopAsync();
+        archiver = rig.Start();
+        await ArchiveRig.UntilAsync(() => rig.Bases == 2 && archiver.Report.UnreadableBase is null);
+    }
+
+    [Fact]
     public void A_missing_base_is_listed_at_once_and_noticed_by_the_archiver_within_a_minute()
     {
         using var archive = new SimulatedArchive();

@@ -134,6 +134,7 @@ public sealed class ArchiverTests
         [
             (good with { FailingBases = "no room to fork" }, "False BasesFailing", "no room to fork"),
             (good with { OldestBaseAt = Given.Now.AddHours(-55) }, "False BasesFailing", "no new base since"),
+            (good with { UnreadableBase = "a base has type 99" }, "False BaseUnreadable", "type 99"),
             (good with { UnreplayableCommands = "TS.INCRBY" }, "True UnreplayableCommands", "TS.INCRBY"),
         ];
 

@@ -22,7 +22,7 @@ static class ApplyScript
 
     /// <summary>
     /// Returns a positive hash of a key's name. apply.lua stores it to record that the key has a TTL, and stores its
-    /// negation to record that some of the key's hash fields have one.
+    /// negation to record that some of the key's hash fields or set members have one.
     /// </summary>
     public static long Fingerprint(ReadOnlySpan<byte> key) => Math.Max(1, (long)(XxHash3.HashToUInt64(key) >> 1));
 

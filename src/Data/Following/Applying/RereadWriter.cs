@@ -37,17 +37,30 @@ sealed class RereadWriter(SlotRouter router, SlotMarks marks, ImportTarget targe
         var effects = (key.Expiry is null ? Effects.None : Effects.SetsTtl)
             | (value.HasFieldTtls ? Effects.SetsFieldTtls : Effects.None);
         _payload.Fill(value);
+        if (!_payload.IsLarge && !target.Version.HasBlessMarks)
+        {
+            Keep(["RESTORE", key.Name, key.Expiry ?? 0, _payload.ToArgument(), "REPLACE", "ABSTTL"]);
+            return;
+        }
+
         if (_payload.IsLarge)
         {
             var tempKey = WriteTempKey(SlotHash.Of(key.Name));
             _tempKeys.Add(tempKey);
             Keep(["RENAME", tempKey, key.Name]);
-            Keep(key.Expiry is { } at ? ["PEXPIREAT", key.Name, at] : ["PERSIST", key.Name]);
         }
         else
         {
-            Keep(["RESTORE", key.Name, key.Expiry ?? 0, _payload.ToArgument(), "REPLACE", "ABSTTL"]);
+            Keep(["RESTORE", key.Name, 0, _payload.ToArgument(), "REPLACE"]);
         }
+
+        // The expiry comes last, as it may have passed, and BLESS fails for a missing key.
+        if (target.Version.HasBlessMarks)
+        {
+            Keep(BlessMarks.Change(key.Name, key.IsBlessed));
+        }
+
+        Keep(key.Expiry is { } at ? ["PEXPIREAT", key.Name, at] : ["PERSIST", key.Name]);
 
         void Keep(RedisArgument[] command) => _changes.Add(new Change.Copied(offset, key.Name, command, effects));
     }

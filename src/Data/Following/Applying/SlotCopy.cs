@@ -36,7 +36,10 @@ sealed class SlotCopy : IDisposable
         _token = token;
         _writer = new ClusterWriter(cluster, target, replaces: true, token);
         _payload = new ValueBuffer(target);
+        KeepsBlessMarks = target.Version.HasBlessMarks;
     }
+
+    public bool KeepsBlessMarks { get; }
 
     /// <summary>Replaces the contents of the target's slots with the source keys that <c>fill</c> adds.</summary>
     /// <param name="fill">Adds the keys, and returns their replication position (mark), or null for none.</param>

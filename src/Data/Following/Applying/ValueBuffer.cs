@@ -33,9 +33,9 @@ sealed class ValueBuffer(ImportTarget target) : OneWayStream(FileAccess.Write)
 
     public void WriteTo(KeyWriter writer, ReadOnlySpan<byte> key, KeyTimes times)
     {
-        // Fast path: use SET for a short, uncompressed string without LRU or LFU data.
+        // Fast path: use SET for a short, uncompressed string without LRU or LFU data or a BLESS mark.
         if (_file is null && _memory.Written() is [(byte)RdbType.String, < 0x80 and var length, .. var rest]
-            && times is { Frequency: null, IdleSeconds: null, Expiry: null or > 0 })
+            && times is { Frequency: null, IdleSeconds: null, Expiry: null or > 0 } && !writer.NeedsDraft(times))
         {
             writer.Set(SlotHash.Of(key), key, length < 0x40 ? rest : rest[1..], times.Expiry);
             return;

@@ -39,31 +39,34 @@ local function answer_probe()
     for _, field in ipairs(call('HKEYS', probe)) do
         local key = field:sub(2)
         if not call('ZSCORE', owed, key) and (call('MEMORY', 'USAGE', key) or 0) < 2 ^ 25 then
-            call('HSET', probe, field, call('DUMP', key) or '', 'e' .. key, call('PEXPIRETIME', key))
+            call('HSET', probe, field, call('DUMP', key) or '', 'e' .. key, call('PEXPIRETIME', key),
+                'b' .. key, redis.pcall('BLESS', 'GET', key)[1] or '')
         end
     end
     probed = false
 end
 
--- Whether the command needs a key or a field that this server's clock has expired, and that the source still had.
+-- Whether the command needs a key, field or member that this server's clock has expired, and the source still had.
 local function needs_expired(key, print, keys, first, last)
     local noted = call('SMISMEMBER', expiring, print, '-' .. print)
     if noted[1] + noted[2] == 0 then return false end
     if call('EXISTS', key) == 0 then return true end
     if noted[2] == 0 then return false end
     local name = ARGV[first]
-    for at = first + 2, name == 'HSETEX' and math.min(last, first + 5) or 0 do
-        if ARGV[at]:upper() == 'KEEPTTL' or ARGV[at]:upper() == 'FXX' then return true end
+    for at = first + 2, (name == 'HSETEX' or name == 'SADDEX') and math.min(last, first + 5) or 0 do
+        local option = ARGV[at]:upper()
+        if option == 'KEEPTTL' or option == 'FXX' or option == 'MXX' then return true end
     end
     return keys > 1 or (name:find('^HINCRBY') and call('HEXISTS', key, ARGV[first + 2]) == 0)
 end
 
-local function note_expiry(key, print, flags, reply)
+local function note_expiry(key, print, flags, name, reply)
     if has(flags, REPLACES) then call('SREM', expiring, '-' .. print) end
     if has(flags, SETS_FIELD_TTLS) then
         call('SADD', expiring, '-' .. print)
         for _, answer in ipairs(type(reply) == 'table' and reply or {}) do
-            if answer == -2 then owe(key) end
+            -- The element is missing, or fails a condition that it met on the source.
+            if answer == -2 or (answer == 0 and name == 'SPEXPIREAT') then owe(key) end
         end
     end
     local left = call('PTTL', key)
@@ -100,7 +103,7 @@ local function apply(flags, offset, keys, from, first, last)
             elseif has_owed and replaces then
                 call('ZREM', owed, ARGV[at])
             end
-            note_expiry(ARGV[at], ARGV[at + 1], flags, reply)
+            note_expiry(ARGV[at], ARGV[at + 1], flags, ARGV[first], reply)
         end
     end
     return is_copy and failure, reply

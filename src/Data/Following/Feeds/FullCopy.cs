@@ -32,7 +32,7 @@ sealed class FullCopy(
 
             if (isInDatabase && master.Choice.Matches(reader.Key))
             {
-                copy.Add(reader.Key, reader.Times, reader.Value, recordsTtls: true);
+                Add(copy, reader.Key, reader.Times, reader.Value, recordsTtls: true);
             }
             else
             {
@@ -61,7 +61,7 @@ sealed class FullCopy(
                 series.Add(key);
                 if (key.Value is { } value)
                 {
-                    copy.Add(key.Name, new KeyTimes(key.Expiry), value, recordsTtls: false);
+                    Add(copy, key.Name, new KeyTimes(key.Expiry, IsBlessed: key.IsBlessed), value, recordsTtls: false);
                 }
             });
             series.Check();
@@ -70,6 +70,16 @@ sealed class FullCopy(
         master.Poll();
         AssertNoMove();
         return null;
+    }
+
+    void Add(SlotCopy copy, ReadOnlySpan<byte> key, KeyTimes times, RdbValue value, bool recordsTtls)
+    {
+        if (times.IsBlessed && !copy.KeepsBlessMarks)
+        {
+            status.Warn(BlessMarks.NotKept);
+        }
+
+        copy.Add(key, times, value, recordsTtls);
     }
 
     /// <summary>Throws if slots have left the master, as their keys would be mistaken for deleted ones.</summary>

@@ -67,6 +67,11 @@ sealed class KeyRereader(FollowContext context, SlotMarks marks, SourceMaster ma
 
         void Take(DumpedKey key)
         {
+            if (key.IsBlessed && !_target.Version.HasBlessMarks)
+            {
+                context.Status.Warn(BlessMarks.NotKept);
+            }
+
             _series.Add(key);
             copies.Add(key, master.OffsetOf(key.Position!));
             _throttledUntil = _throttledUntil.AddSeconds(key.Length / BytesPerSecond);

@@ -80,7 +80,10 @@ sealed class StreamReplay : IDisposable
     bool Step()
     {
         var hasLateTtls = _context.Now - _syncedAt > Second && KeyReader.IsRedis6(_master.Info);
-        var position = new LogContext(_log.Offset, _applier.Position.Database, _master.IsInCluster, hasLateTtls);
+        var position = new LogContext(_log.Offset, _applier.Position.Database, _master.IsInCluster, hasLateTtls)
+        {
+            IsRedis812OrLater = _master.Server.Info.BlessedKeys is not null,
+        };
         var entries = _log.Read();
         var translation = Translator.Translate(entries, position, _master.Choice);
         if (!TryRuleOutMove(translation))

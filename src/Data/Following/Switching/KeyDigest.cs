@@ -18,13 +18,13 @@ sealed class KeyDigest
 
     /// <summary>
     /// A Bloom filter of the source's key-value pairs at the first scan, which reveals new values in later scans. It
-    /// also has the name alone of each hash with field TTLs.
+    /// also has the name alone of each hash or set whose elements have TTLs.
     /// </summary>
     readonly BitArray _filter = new(FilterBits);
 
     /// <summary>
-    /// Each source master's count of expired hash fields at the first scan. If it changes, a hash may differ without
-    /// any client write.
+    /// Each source master's count of expired fields and members at the first scan. If it changes, a hash or set may
+    /// differ without any client write.
     /// </summary>
     readonly Dictionary<string, string?> _expiredFields = [];
     readonly IPlatform _platform;
@@ -71,7 +71,7 @@ sealed class KeyDigest
     /// <summary>
     /// Scans the selected source keys, and returns the sum of their fingerprints (hashes of name, value and TTL).
     /// </summary>
-    /// <param name="take">Receives each key, its fingerprint, and whether its hash fields may have expired.</param>
+    /// <param name="take">Receives each key, its fingerprint, and whether its elements may have expired.</param>
     UInt128 Read(
         IEnumerable<SourceShard> shards, Action check, Action<DumpedKey, UInt128, bool> take, CancellationToken token)
     {
@@ -102,9 +102,10 @@ sealed class KeyDigest
 
             // Redis 6 only reports the remaining TTL, so the computed expiry time differs between scans.
             var expiry = isRedis6 ? Math.Sign(state.Expiry ?? 0) : state.Expiry ?? 0;
-            var fingerprint = XxHash128.HashToUInt128(key.Name, seed: (long)state.Hash ^ expiry);
+            var seed = ((long)state.Hash ^ expiry) + (state.IsBlessed ? 1 : 0);
+            var fingerprint = XxHash128.HashToUInt128(key.Name, seed);
             sum += fingerprint;
-            take(key, fingerprint, expiresFields && state.Type == "hash");
+            take(key, fingerprint, expiresFields && state.Type is "hash" or "set");
         }
     }
 }

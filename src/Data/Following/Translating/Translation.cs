@@ -25,4 +25,8 @@ sealed record Translation(
 /// <param name="Offset">The offset at which the first entry begins.</param>
 /// <param name="Database">The database that the stream has selected at that offset.</param>
 /// <param name="HasLateTtls">Whether TTLs are relative and lag would make keys expire noticeably late.</param>
-readonly record struct LogContext(long Offset, int Database, bool IsClusterSource, bool HasLateTtls);
+readonly record struct LogContext(long Offset, int Database, bool IsClusterSource, bool HasLateTtls)
+{
+    /// <summary>Whether keys can have BLESS marks, and set members TTLs, which changes what old commands do.</summary>
+    public bool IsRedis812OrLater { get; init; }
+}

@@ -103,7 +103,7 @@ sealed class Translator
     void AddWrite(LogEntry entry)
     {
         var command = entry.Command;
-        var mayBeExpiry = WriteCommands.MayBeExpiry(command);
+        var mayBeExpiry = WriteCommands.MayBeExpiry(command, hasMemberTtls: _context.IsRedis812OrLater);
         var isChosen = !_choice.HasPatterns || entry.Keys is null or []
             || WriteCommands.WrittenKeys(command, entry.Keys).Any(IsCopied);
         _writes |= isChosen && !mayBeExpiry;
@@ -149,7 +149,8 @@ sealed class Translator
     /// <param name="needsSplit">Whether the command's keys span slots, or some of them are not copied.</param>
     IEnumerable<Change> ChangesOf(LogEntry entry, byte[][] keys, bool needsSplit)
     {
-        var command = entry.Command;
+        // SET keeps a key's BLESS mark, so its result then depends on the previous key.
+        var (command, ignored) = (entry.Command, _context.IsRedis812OrLater ? Effects.Replaces : Effects.None);
         if (command.Name is "DEL" or "UNLINK")
         {
             return keys.Select(key => new Change.Deleted(command.Offset, key));
@@ -157,8 +158,8 @@ sealed class Translator
 
         if (command is { Name: "MSET" or "MSETNX", IsComplete: true })
         {
-            return command.Arguments.Skip(1).Chunk(2).Select(pair =>
-                new Change.Replayed(command.Offset, [pair[0]!], ["SET", pair[0]!, pair[1]!], Effects.Replaces));
+            return command.Arguments.Skip(1).Chunk(2).Select(pair => new Change.Replayed(
+                command.Offset, [pair[0]!], ["SET", pair[0]!, pair[1]!], Effects.Replaces & ~ignored));
         }
 
         if (needsSplit && command is { Name: "SMOVE" or "LMOVE" or "RPOPLPUSH", IsComplete: true })
@@ -175,18 +176,20 @@ sealed class Translator
         var sent = WriteCommands.AsFromClient(command);
         var parts = sent.Arguments.Skip(2).OfType<byte[]>().Chunk(WriteCommands.MaxArguments).DefaultIfEmpty([]);
         return parts.Select(part =>
-            new Change.Replayed(sent.Offset, keys, [sent.Name, sent.Arguments[1]!, .. part], effects));
+            new Change.Replayed(sent.Offset, keys, [sent.Name, sent.Arguments[1]!, .. part], effects & ~ignored));
     }
 
     /// <summary>
     /// Splits a move into a removal and an addition. Queues move one element at a time, so re-reading both keys for
-    /// each move would be too expensive.
+    /// each move would be too expensive. But a set member moves with its TTL, which the command does not show.
     /// </summary>
     Change[] SplitMove(StreamCommand command, byte[] from, byte[] to) => command.Name == "SMOVE"
         ?
         [
             new Change.Replayed(command.Offset, [from], ["SREM", from, command.Arguments[3]!], Effects.None),
-            new Change.Replayed(command.Offset, [to], ["SADD", to, command.Arguments[3]!], Effects.None),
+            _context.IsRedis812OrLater
+                ? new Change.Reread(command.Offset, to)
+                : new Change.Replayed(command.Offset, [to], ["SADD", to, command.Arguments[3]!], Effects.None),
         ]
         :
         [

@@ -11,23 +11,26 @@ static class WriteCommands
     public const int MaxArguments = 4000;
 
     static readonly FrozenSet<string> SettingFieldTtls =
-        ["HEXPIRE", "HEXPIREAT", "HPEXPIRE", "HPEXPIREAT", "HPERSIST", "HGETEX", "HSETEX"];
+    [
+        "HEXPIRE", "HEXPIREAT", "HPEXPIRE", "HPEXPIREAT", "HPERSIST", "HGETEX", "HSETEX",
+        "SADDEX", "SPERSIST", "SPEXPIREAT",
+    ];
 
     /// <summary>Commands that write only their first key, and just read the others, which may be large.</summary>
     static readonly FrozenSet<string> WritingFirstKey =
     [
         "SDIFFSTORE", "SINTERSTORE", "SUNIONSTORE", "ZDIFFSTORE", "ZINTERSTORE", "ZUNIONSTORE", "ZRANGESTORE",
-        "GEOSEARCHSTORE", "BITOP",
+        "GEOSEARCHSTORE", "BITOP", "BITROAROP",
     ];
 
     static readonly FrozenSet<string> SettingNoTtl =
     [
         .. WritingFirstKey,
         "APPEND", "BITFIELD", "DECR", "DECRBY", "GETSET", "INCR", "INCRBY", "SETBIT", "SETNX", "SETRANGE",
-        "COPY", "PERSIST", "RENAME", "RENAMENX",
+        "BLESS", "COPY", "PERSIST", "RENAME", "RENAMENX",
         "HDEL", "HGETDEL", "HINCRBY", "HINCRBYFLOAT", "HMSET", "HSET", "HSETNX",
         "LINSERT", "LMOVE", "LPOP", "LPUSH", "LPUSHX", "LREM", "LSET", "LTRIM", "RPOP", "RPOPLPUSH", "RPUSH", "RPUSHX",
-        "SADD", "SMOVE", "SREM",
+        "LMOVEM", "SADD", "SMOVE", "SREM", "ZMOVE", "ZMOVEMEMBER", "PHDEL", "PHMSET", "PHPATHDEL", "PHSET",
         "ZADD", "ZINCRBY", "ZPOPMAX", "ZPOPMIN", "ZREM", "ZREMRANGEBYLEX", "ZREMRANGEBYRANK", "ZREMRANGEBYSCORE",
         "GEORADIUS", "GEORADIUSBYMEMBER", "PFADD", "PFCOUNT", "PFDEBUG", "PFMERGE",
         "XACK", "XACKDEL", "XADD", "XCFGSET", "XCLAIM", "XDEL", "XDELEX", "XGROUP", "XNACK", "XSETID", "XTRIM",
@@ -45,15 +48,16 @@ static class WriteCommands
         { Name: "MOVE" or "SORT" } => null,
         { Name: "COPY", Count: >= 5 } => null,
 
-        // RDB type numbers above Stream3 have different meanings in Redis and Valkey.
-        { Name: "RESTORE" or "RESTORE-ASKING", Arguments: [_, _, _, [> (byte)RdbType.Stream3, ..], ..] } => null,
+        // Only a master may send these, which create the compressed bitmaps of Redis 8.12.
+        { Name: "BITCONVERT" or "BITROAROP" } => null,
+        { Name: "RESTORE" or "RESTORE-ASKING", Arguments: [_, _, _, { } value, ..] } when !IsPortable(value) => null,
         { Name: "SET", Count: 3 } => Effects.Replaces,
         { Name: "SET", Count: 5 } set when set.Word(3) is "PXAT" or "PX" or "EX" => Effects.Replaces | Effects.SetsTtl,
         var command when SettingNoTtl.Contains(command.Name) => Effects.None,
         var command when SettingFieldTtls.Contains(command.Name) => Effects.SetsFieldTtls,
 
-        // An unknown command may depend on hash fields that have already expired on the target.
-        _ when entry.IsOnHash => null,
+        // An unknown command may depend on hash fields or set members that have already expired on the target.
+        _ when entry.IsOnHashOrSet => null,
         _ => Effects.SetsTtl,
     };
 
@@ -69,8 +73,9 @@ static class WriteCommands
         _ => selected == database,
     };
 
-    /// <summary>Whether a server also replicates this command when a key or a hash field expires.</summary>
-    public static bool MayBeExpiry(StreamCommand command) => command.Name is "DEL" or "UNLINK" or "HDEL";
+    /// <summary>Whether a server also replicates this command when a key, field or member expires.</summary>
+    public static bool MayBeExpiry(StreamCommand command, bool hasMemberTtls) =>
+        command.Name is "DEL" or "UNLINK" or "HDEL" || (hasMemberTtls && command.Name == "SREM");
 
     /// <summary>Whether the command carries an absolute expiry time even on Redis 6.</summary>
     public static bool HasAbsoluteTtl(StreamCommand command) => command.Name is "EXPIREAT" or "PEXPIREAT";
@@ -122,6 +127,27 @@ static class WriteCommands
         }
 
         return null;
+    }
+
+    /// <summary>
+    /// Whether a RESTORE payload means the same to every server that accepts it. Type numbers above Stream3 differ
+    /// between Redis and Valkey, and long listpacks between versions: see <see cref="BackLengths"/>.
+    /// </summary>
+    static bool IsPortable(byte[] payload)
+    {
+        if (payload is not [<= (byte)RdbType.Stream3 and var code, ..])
+        {
+            return false;
+        }
+
+        if (code < (byte)RdbType.Stream1 || payload.Length < BackLengths.MinAffectedLength / Lzf.MaxRatio)
+        {
+            return true;
+        }
+
+        var input = new RdbInput(new MemoryStream(payload, 1, payload.Length - 1));
+        return TransferException.Catch(() => RdbValues.Skip(input, (RdbType)code)) is null
+            && input.Sizes.Longest < BackLengths.MinAffectedLength;
     }
 
     static int? FindCopyDatabase(StreamCommand copy) =>

@@ -59,6 +59,13 @@ sealed class ArchiveRun : IDisposable
     public DateTimeOffset? OldestBaseAt =>
         _writer.Index.Newest?.Shards.Min(shard => shard.Base.At) is { } at ? HistoryTime.Of(at) : null;
 
+    /// <summary>What Slotwise cannot read in a shard's last base; null if it can read them all.</summary>
+    public string? UnreadableBase => _chains.All
+        .Select(chain => chain.Bases is [.., { UnknownContent: { } content } last]
+            ? $"a base from {last.Server} has {content}"
+            : null)
+        .FirstOrDefault(problem => problem is not null);
+
     /// <summary>Archives until it is stopped or cannot continue. A gap is a period that cannot be restored.</summary>
     /// <param name="gapCause">The cause of the gap before this run.</param>
     /// <returns>The cause of the gap after this run.</returns>

@@ -39,6 +39,7 @@ public sealed class Archiver(ServerList servers, IStore store, string ns, Backup
                 SpooledBytes = _run?.SpooledBytes ?? 0,
                 OldestBaseAt = _run?.OldestBaseAt,
                 FailingBases = _problems.FindPersistent(ArchivePart.Bases),
+                UnreadableBase = _run?.UnreadableBase,
                 MissingFiles = _problems.FindPersistent(ArchivePart.Files),
                 UnreplayableCommands = _problems.FindPersistent(ArchivePart.Commands),
             };

@@ -55,7 +55,8 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
             onFork();
             var made = Store(source, sample, since, token);
             chains.Change(one => one.WithBase(made, divergence));
-            context.Problems.Log($"took a base of {ByteText.Of(made.Bytes)} from {source}");
+            context.Problems.Log($"took a base of {ByteText.Of(made.Bytes)} from {source}"
+                + (made.UnknownContent is { } content ? $"; it has {content}, which Slotwise cannot read" : ""));
         }
         finally
         {
@@ -133,9 +134,30 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
                 return count;
             });
             using var reader = new RdbReader(counted);
-            reader.ReadOrigin();
+            var unknown = FindUnknownContent(reader);
             counted.CopyTo(Stream.Null);
-            return made with { PlainBytes = length, Database = reader.StreamDatabase };
+            return made with { PlainBytes = length, Database = reader.StreamDatabase, UnknownContent = unknown };
+        }
+    }
+
+    /// <summary>
+    /// Reads every record, as a replay does. An intact base is kept even if that fails, because a server or a later
+    /// release of Slotwise can read it.
+    /// </summary>
+    static string? FindUnknownContent(RdbReader reader)
+    {
+        try
+        {
+            while (reader.NextKey())
+            {
+                reader.SkipValue();
+            }
+
+            return null;
+        }
+        catch (TransferException error) when (error.UnknownContent is not null)
+        {
+            return error.UnknownContent;
         }
     }
 }

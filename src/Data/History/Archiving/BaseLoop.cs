@@ -13,6 +13,7 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
     static readonly TimeSpan TransientGrace = TimeSpan.FromMinutes(5);
 
     readonly Dictionary<NodeId, (DateTimeOffset At, TransferException? Failure)> _attempts = [];
+    readonly long _startedAt = context.Platform.Now.ToUnixTimeSeconds();
     HashSet<SlotSet>? _layout;
     DateTimeOffset _movedAt;
     DateTimeOffset? _failsSince;
@@ -68,7 +69,8 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
             .. from master in masters
                let chain = chains.Find(master.Stream)
                let usual = BaseNeeds.Of(master, chain, context.Second, isMoving, context.Limits)
-               let need = usual == BaseNeed.None && IsRequested(chain) ? BaseNeed.Routine : usual
+               let isWanted = IsRequested(chain) || WasUnreadableBeforeStart(chain)
+               let need = usual == BaseNeed.None && isWanted ? BaseNeed.Routine : usual
                where need != BaseNeed.None
                orderby need descending, _attempts.GetValueOrDefault(master.Node.Id).At
                select new DueBase(master, need),
@@ -81,6 +83,10 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
     /// </summary>
     bool IsRequested(StreamChain? chain) => BasesAfter?.ToUnixTimeSeconds() is { } after
         && after <= context.Second && chain?.Bases is [.., var last] && last.At < after;
+
+    /// <summary>Whether an earlier archiver could not read the shard's last base. This one may be newer.</summary>
+    bool WasUnreadableBeforeStart(StreamChain? chain) =>
+        chain?.Bases is [.., { UnknownContent: not null } last] && last.At < _startedAt;
 
     void Take(DueBase due, CancellationToken token)
     {

@@ -76,6 +76,9 @@ sealed record ShardBase(
 
     /// <summary>The database that the replication stream has selected at this offset.</summary>
     public int Database { get; init; }
+
+    /// <summary>What the archiver's release of Slotwise could not read in the file; null if it read all.</summary>
+    public string? UnknownContent { get; init; }
 }
 
 /// <summary>The first of a series of seconds that cannot be restored for the same cause.</summary>

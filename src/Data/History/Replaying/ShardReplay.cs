@@ -20,6 +20,12 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
     bool _hasClusterMode = shard.Cut.Server.StartsWith("redis ", StringComparison.Ordinal)
         && !shard.Cut.Server.StartsWith("redis 7.", StringComparison.Ordinal);
 
+    /// <summary>
+    /// Whether the server gets the base as it is, because Slotwise cannot read it. Otherwise the base is converted for
+    /// the server's version, and the modules' data outside of keys is left out.
+    /// </summary>
+    bool _sendsBaseUnchanged;
+
     /// <summary>The temporary server's settings if the history has not recorded those of the shard's master.</summary>
     public string Settings { get; init; } = "";
 
@@ -53,6 +59,11 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
         catch (ClusterModeException)
         {
             _hasClusterMode = true;
+            return Run(host, take, token);
+        }
+        catch (UnreadableBaseException)
+        {
+            _sendsBaseUnchanged = true;
             return Run(host, take, token);
         }
 
@@ -125,9 +136,22 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
 
         bool Load(Stream plain)
         {
-            using var reader = new RdbReader(Count(plain));
-            replica.Load(reader, module => commands.ModuleData.Add(module));
-            return true;
+            if (_sendsBaseUnchanged)
+            {
+                replica.Load(Count(plain).CopyTo);
+                return true;
+            }
+
+            try
+            {
+                using var reader = new RdbReader(Count(plain));
+                replica.Load(reader, module => commands.ModuleData.Add(module));
+                return true;
+            }
+            catch (TransferException error) when (error.Reason == Failure.UnknownFormat)
+            {
+                throw new UnreadableBaseException();
+            }
         }
 
         void FeedUntil(long offset)
@@ -147,6 +171,8 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
     });
 
     sealed class ClusterModeException : Exception;
+
+    sealed class UnreadableBaseException : Exception;
 }
 
 /// <summary>The warnings and statistics from the replay of one shard.</summary>

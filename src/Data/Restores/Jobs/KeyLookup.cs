@@ -88,7 +88,8 @@ sealed class KeyLookup(
             return null;
         }
 
-        var state = KeyState.Of(new([], reader.Times.Expiry, Position: null) { Value = reader.Value }, target.Now);
+        var key = new DumpedKey([], reader.Times.Expiry, Position: null) { IsBlessed = reader.Times.IsBlessed };
+        var state = KeyState.Of(key with { Value = reader.Value }, target.Now);
         if (reader.Type is RdbType.Stream4 or RdbType.Stream5)
         {
             RdbStreams.SkipProducers(reader.Input);

@@ -1,3 +1,5 @@
+using Slotwise.Data.Servers;
+
 namespace Slotwise.Data.Restores.Writing;
 
 /// <summary>The files of an import, after each was read and validated.</summary>
@@ -36,6 +38,7 @@ sealed record CheckedFiles(ImportTarget Target, FileSurvey[] Surveys, bool FillN
         .. from survey in Surveys
            where survey.LosesCompactionRules
            select $"the compaction rules in {survey.File.Stored.Name} are not restored: run TS.CREATERULE again",
+        .. Surveys.Where(survey => survey.LosesBlessMarks).Take(1).Select(_ => BlessMarks.NotKept),
         .. SelectionWarnings,
     ];
 }

@@ -20,13 +20,17 @@ sealed class ChunkedValueWriter(KeyWriter writer, byte[] key, KeyTimes times, Rd
     const int DraftTtlSeconds = 120;
 
     readonly BulkConnection _connection = writer.Connection;
-    readonly string _draft = $"{DraftPrefix}{SlotTags.Of(SlotHash.Of(key))}:{Guid.NewGuid():N}";
+    readonly string _draft = NameDraft(key);
     readonly List<RedisArgument> _part = [];
     int _partLength;
     long _size;
 
     public static bool CanWrite(RdbType type, StringSizes sizes) =>
         sizes.Bytes > MinBytes && CommandsOf(type) is not null && (type == RdbType.String || sizes.Longest <= MinBytes);
+
+    /// <summary>Returns a new name for a temporary key in the key's slot.</summary>
+    public static string NameDraft(ReadOnlySpan<byte> key) =>
+        $"{DraftPrefix}{SlotTags.Of(SlotHash.Of(key))}:{Guid.NewGuid():N}";
 
     public static bool IsDraft(ReadOnlySpan<byte> key) =>
         key.Length > DraftPrefix.Length && Ascii.Equals(key[..DraftPrefix.Length], DraftPrefix);
@@ -61,6 +65,11 @@ sealed class ChunkedValueWriter(KeyWriter writer, byte[] key, KeyTimes times, Rd
         {
             throw new TransferException(
                 Failure.Interrupted, $"{_connection.Server} has dropped a part of a large value: check its memory");
+        }
+
+        if (writer.Blesses(times))
+        {
+            Run(BlessMarks.Change(_draft, isBlessed: true));
         }
 
         // Send these in one write, so that a crash cannot leave the temporary key without a TTL. If the value's own

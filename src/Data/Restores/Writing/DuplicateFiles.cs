@@ -99,7 +99,8 @@ sealed class DuplicateFiles(FileSurvey first, FileSurvey second, ImportTarget ta
                 RdbStreams.SkipProducers(reader.Input);
             }
 
-            var seed = (long)value + (long)reader.Database + (reader.Times.Expiry ?? 0);
+            var seed = (long)value + (long)reader.Database + (reader.Times.Expiry ?? 0)
+                + (reader.Times.IsBlessed ? 1 : 0);
             sum += reader.Times.Expiry <= target.Now ? 0 : XxHash128.HashToUInt128(reader.Key, seed);
         }
 

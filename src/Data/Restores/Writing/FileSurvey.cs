@@ -61,6 +61,9 @@ sealed class FileSurvey(RdbFile file, KeyChoice choice)
     /// <summary>Whether the helper server found time series whose compaction rules a restore loses.</summary>
     public bool LosesCompactionRules { get; set; }
 
+    /// <summary>Whether keys have BLESS marks, which the cluster's servers lack.</summary>
+    public bool LosesBlessMarks { get; private set; }
+
     public bool HasStreams { get; private set; }
 
     public List<byte[]> Functions { get; } = [];
@@ -100,6 +103,7 @@ sealed class FileSurvey(RdbFile file, KeyChoice choice)
             }
 
             survey.RecordLength(reader, length, target);
+            survey.LosesBlessMarks |= reader.Times.IsBlessed && !target.Version.HasBlessMarks;
             survey.HasStreams |= reader.Value.IsStream;
             survey.PersistentKeys += reader.Times.Expiry is null && !reader.Value.HasFieldTtls && length > 2 ? 1 : 0;
             survey.Count(reader.Key, Estimate(reader, length));
@@ -171,6 +175,7 @@ sealed class FileSurvey(RdbFile file, KeyChoice choice)
         var perString = reader.Type switch
         {
             RdbType.SortedSet or RdbType.SortedSetWithTextScores => 112,
+            RdbType.SetWithTtls => 80,
             RdbType.String => 8,
             _ => 48,
         };

@@ -14,17 +14,13 @@ sealed record ImportTarget(RdbVersion Version, long MaxValueLength, long Now)
     public static async Task<ImportTarget> ReadAsync(IReadOnlyList<Server> masters, CancellationToken token)
     {
         var all = await Task.WhenAll(masters.Select(async master =>
-        {
-            // Every dump payload ends with the server's RDB version and a checksum.
-            var payload = await master.QueryAsync(ServerCommands.FunctionDump, token);
-            return BinaryPrimitives.ReadUInt16LittleEndian(payload.AsSpan(^10));
-        }));
+            (master.Info, await master.QueryAsync(ServerCommands.FunctionDump, token))));
         var first =
             masters.Count > 0 ? masters[0] : throw new TransferException(Failure.Interrupted, "no master answers");
         var limits = await first.QueryAsync(
             ServerCommands.ConfigGet("proto-max-bulk-len", "client-query-buffer-limit"), token);
         return new ImportTarget(
-            new RdbVersion(all.Min()),
+            RdbVersion.AcceptedBy(all),
             limits.Values.Min(limit => long.Parse(limit, CultureInfo.InvariantCulture)),
             first.Info.ClockMilliseconds ?? 0);
     }

@@ -16,6 +16,10 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     readonly Crc64 _crc = new(RdbInput.Crc);
     readonly ArrayBufferWriter<byte> _strings = new();
     readonly List<int> _lengths = [];
+    readonly bool _masterHadMarks = connection.Server.Info.BlessedKeys > 0;
+
+    /// <summary>The key that is being sent and its temporary name; null if it is restored directly.</summary>
+    (byte[] Key, string Draft)? _drafted;
     int _slot;
     long _unreplicated;
 
@@ -29,6 +33,15 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
 
     /// <summary>Whether RESTORE runs in an allow-oom Lua script, so that a server over maxmemory accepts it.</summary>
     public bool IgnoresMemory { get; set; }
+
+    /// <summary>Whether the key has a BLESS mark that the server can keep.</summary>
+    public bool Blesses(KeyTimes times) => times.IsBlessed && version.HasBlessMarks;
+
+    /// <summary>
+    /// Whether the key is restored under a temporary name and renamed, in one transaction. It then never exists without
+    /// its BLESS mark, a key that the master keeps gets none, and an overwritten key does not pass its mark on.
+    /// </summary>
+    public bool NeedsDraft(KeyTimes times) => Blesses(times) || (replaces && _masterHadMarks);
 
     /// <summary>Checks for the key before a large value is sent, as just receiving it may cause evictions.</summary>
     /// <returns>Whether the master has the key, and keeps it.</returns>
@@ -52,7 +65,14 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     public void Begin(ReadOnlySpan<byte> key, KeyTimes times, long length)
     {
         var hasAccessStats = (times.Frequency ?? times.IdleSeconds) is not null;
-        sent.Add(key);
+        _drafted = NeedsDraft(times) ? (key.ToArray(), ChunkedValueWriter.NameDraft(key)) : null;
+        sent.Add(key, isInTransaction: _drafted is not null);
+        if (_drafted is (_, var draft))
+        {
+            connection.WriteCommand("MULTI");
+            key = Encoding.ASCII.GetBytes(draft);
+        }
+
         BeginRestore(arguments: 3 + (times.Expiry is null ? 0 : 1) + (replaces ? 1 : 0) + (hasAccessStats ? 2 : 0));
         connection.WriteArgument(key);
         connection.WriteArgument(times.Expiry ?? 0);
@@ -80,6 +100,14 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
         {
             connection.WriteArgument(times.Frequency is null ? "IDLETIME"u8 : "FREQ"u8);
             connection.WriteArgument(accessStat);
+        }
+
+        if (_drafted is var (key, draft))
+        {
+            connection.WriteCommand(Blesses(times) ? BlessMarks.Change(draft, isBlessed: true) : ["PING"]);
+            connection.WriteCommand(replaces ? "RENAME" : "RENAMENX", draft, key);
+            connection.WriteCommand("UNLINK", draft);
+            connection.WriteCommand("EXEC");
         }
 
         CountCommand();
@@ -165,7 +193,11 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     {
         for (connection.Flush(); sent.Count > until; sent.RemoveFirst())
         {
-            if (connection.ReadReply() is { Type: not RespType.SimpleString, Text: var error })
+            if (sent.IsFirstInTransaction)
+            {
+                ReadTransaction();
+            }
+            else if (connection.ReadReply() is { Type: not RespType.SimpleString, Text: var error })
             {
                 Kept += error.StartsWith("BUSYKEY"u8) ? 1 : throw Refusal(Encoding.UTF8.GetString(error));
             }
@@ -173,6 +205,22 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     }
 
     public void Dispose() => connection.Dispose();
+
+    /// <summary>Reads the replies to MULTI, to the four commands that write and rename a draft, and to EXEC.</summary>
+    void ReadTransaction()
+    {
+        const int LinesBeforeUnlink = 9;
+        for (var line = 0; line < LinesBeforeUnlink; line++)
+        {
+            // There is no draft if the key has already expired.
+            if (connection.ReadReply() is { Type: RespType.Error, Text: var error } && !error.EndsWith("no such key"u8))
+            {
+                throw Refusal(Encoding.UTF8.GetString(error));
+            }
+        }
+
+        Kept += connection.ReadNumber("a key") ?? 0;
+    }
 
     /// <summary>Creates the error, naming the key only for ERR. Others, such as OOM, are not caused by a key.</summary>
     TransferException Refusal(string error) => connection.Server.Refusal(

@@ -83,12 +83,18 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
         await LoadAsync(server, survey.File, progress, token);
         using var values = new BulkConnection(await server.ConnectAgainAsync(token), 16 << 10, token);
         var buffer = new byte[64 << 10];
+        var hasMarks = server.Info.BlessedKeys is not null;
         await foreach (var (database, keys) in ScanAsync(server, survey.SlotOf, token))
         {
             values.WriteCommand("SELECT", database);
             foreach (var key in keys)
             {
                 values.WriteCommand("PEXPIRETIME", key);
+                if (hasMarks)
+                {
+                    values.WriteCommand(BlessMarks.Query(key));
+                }
+
                 values.WriteCommand("DUMP", key);
             }
 
@@ -96,7 +102,9 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
             values.ReadNumber("SELECT");
             foreach (var key in keys)
             {
-                ForwardKey(values, key, writers.WriterFor(SlotHash.Of(key)), buffer);
+                var expiry = values.ReadNumber("PEXPIRETIME") is > 0 and var at ? at : (long?)null;
+                var times = new KeyTimes(expiry, IsBlessed: hasMarks && BlessMarks.ReadReply(values));
+                ForwardKey(values, key, times, writers.WriterFor(SlotHash.Of(key)), buffer);
                 progress.AddKey();
             }
         }
@@ -132,9 +140,8 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
             ? length
             : null;
 
-    static void ForwardKey(BulkConnection values, byte[] key, KeyWriter writer, byte[] buffer)
+    static void ForwardKey(BulkConnection values, byte[] key, KeyTimes times, KeyWriter writer, byte[] buffer)
     {
-        var times = new KeyTimes(values.ReadNumber("PEXPIRETIME") is > 0 and var expiry ? expiry : null);
         if (values.ReadNumber("DUMP") - KeyWriter.FooterLength is > 0 and { } length)
         {
             if (length > FileSurvey.MaxBuffered && writer.TryKeepExisting(key))

@@ -7,14 +7,19 @@ sealed class SentKeys(int capacity)
     const int Width = 64;
 
     readonly byte[] _ring = new byte[capacity * Width];
+    readonly bool[] _isTransaction = new bool[capacity];
     int _first;
 
     public int Capacity => capacity;
 
     public int Count { get; private set; }
 
-    public void Add(ReadOnlySpan<byte> key)
+    /// <summary>Whether the first key was sent in a transaction, whose reply has several lines.</summary>
+    public bool IsFirstInTransaction => _isTransaction[_first];
+
+    public void Add(ReadOnlySpan<byte> key, bool isInTransaction = false)
     {
+        _isTransaction[(_first + Count) % capacity] = isInTransaction;
         var entry = _ring.AsSpan((_first + Count) % capacity * Width, Width);
         entry[0] = (byte)Math.Min(key.Length, Width);
         key[..Math.Min(key.Length, Width - 1)].CopyTo(entry[1..]);
