@@ -40,6 +40,7 @@ public sealed class ClusterWatchers : IClusterWatcher
             new MemoryGuard(redis, time, RequestReconcile, _onFault),
             new ClosedBusLinks(),
             new SuccessorWatch(),
+            new JobWatch(events, _onFault),
             new Heartbeats(redis, time, RequestReconcile, _onFault),
         ];
     }

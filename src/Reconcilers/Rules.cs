@@ -179,6 +179,8 @@ public static class Rules
         // Last, because the following rules only record state and report events, and change no server.
         ReportFailedHandovers.Plan,
         TrackUnreadyCanaries.Plan,
+        ReportUnreplicatedKeys.Plan,
+        MoveKills.Record,
         RecordState.Plan,
         RecordOperation.Plan,
         RecordInheritedReadOnly.Plan,

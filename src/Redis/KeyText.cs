@@ -24,7 +24,11 @@ public static partial class KeyText
     /// <summary>Redacts key names for a status or event, whose readers may not have access to the keys.</summary>
     /// <param name="place">Where the user finds the names.</param>
     public static string Redact(string message, string place = "the Job's log and by slotwise restore") =>
-        RedactQuoted(NameLists().Replace(message, $"(named in {place})"));
+        RedactQuoted(RedactNames(message, place));
+
+    /// <summary>Redacts the names that <see cref="FormatNames"/> has formatted, also within a JSON string.</summary>
+    public static string RedactNames(string message, string place) =>
+        NameLists().Replace(message, $"(named in {place})");
 
     /// <summary>Redacts the keys and arguments that a server quotes in its errors and its log.</summary>
     public static string RedactQuoted(string text) => QuotedByServer().Replace(text, "'...'");
@@ -32,6 +36,6 @@ public static partial class KeyText
     [GeneratedRegex(@"(?<=\bkey |args beginning with: |argv\[\d+\]: )'.*'(?!\w)|(?<=access the )'.*'(?= key)")]
     private static partial Regex QuotedByServer();
 
-    [GeneratedRegex("""\((namely|such as) "[^"]*"(, "[^"]*")*\)""")]
+    [GeneratedRegex("""\((namely|such as) \\?"[^"]*"(, \\?"[^"]*")*\)""")]
     private static partial Regex NameLists();
 }

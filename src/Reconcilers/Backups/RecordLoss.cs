@@ -57,9 +57,13 @@ public static class RecordLoss
         ]);
     }
 
-    static SlotSet SlotsOf(ClusterView view, IStep loss) => loss is PromoteReplica promotion
-        ? ShardSlotsOf(view.Members.First(member => member.Pod.Name == promotion.Candidate.Server.Pod).Server)
-        : ((RecoverSlots)loss).Slots;
+    static SlotSet SlotsOf(ClusterView view, IStep loss) => loss switch
+    {
+        PromoteReplica promotion =>
+            ShardSlotsOf(view.Members.First(member => member.Pod.Name == promotion.Candidate.Server.Pod).Server),
+        ReportUnreplicatedKeys report => report.Slots,
+        _ => ((RecoverSlots)loss).Slots,
+    };
 
     static SlotSet ShardSlotsOf(ServerObservation server) =>
         server.Myself.MasterId is { } master ? server.NodeTable.Find(master)?.Slots ?? SlotSet.Empty : server.Slots;
@@ -68,6 +72,7 @@ public static class RecordLoss
     static bool IsLoss(ClusterView view, IStep step) => step switch
     {
         RecoverSlots recovery => recovery.IsLoss,
+        ReportUnreplicatedKeys report => report.IsBehind,
         PromoteReplica promotion => view.Members.Any(member => member.Pod.Name == promotion.Candidate.Server.Pod
             && member.Server is { HoldsKeys: false, Info: { IsAofEnabled: false, IsMasterLinkUp: false } info }
             && info.MasterLinkDownFor is null),

@@ -64,7 +64,10 @@ public static class UsageBalancing
             return pinningLargeKeys.Pinned.IsEmpty
                 || heaviest < 1.25 * pinningLargeKeys.Weights.Total / shards.Count(one => one.Stays)
                 ? first
-                : Plan(pinningLargeKeys with { Pinned = metrics.WithKeysAbove(UnmovableKeySize) });
+                : Plan(pinningLargeKeys with
+                {
+                    Pinned = metrics.WithKeysAbove(UnmovableKeySize).Union(KeyFit.FindUnmovableSlots(view)),
+                });
         });
         return moves is not null && (!rebalance || SlotBalancer.OwnersMatchSpec(SlotBalancer.After(shards, moves)))
             ? moves
@@ -114,7 +117,8 @@ public static class UsageBalancing
         ClusterView view, string what, IReadOnlyList<ShardShare> shards, Func<IReadOnlyList<SlotTransfer>?> plan) =>
         view.Cache.GetOrCompute(
             $"{nameof(UsageBalancing)} {what} {shards.Count(shard => shard.Stays)}",
-            (view.Observation.Usage.Metrics!.At, view.AllowsEviction, string.Concat(shards)),
+            (view.Observation.Usage.Metrics!.At, view.AllowsEviction, string.Concat(shards),
+                KeyFit.FindUnmovableSlots(view)),
             () => ValueTuple.Create(plan())).Item1;
 
     static BalanceProblem BuildProblem(ClusterView view, IReadOnlyList<ShardShare> shards, bool byLoad, bool mayEvict)
@@ -126,7 +130,7 @@ public static class UsageBalancing
         var weights = byLoad ? new(slot => metrics.Load![slot] + (perByte * metrics.Bytes[slot])) : metrics.Bytes;
         return new(shards, weights, metrics.Bytes, [.. shards.Select(HeadroomOf)])
         {
-            Pinned = metrics.WithKeysAbove(SlotMove.BytesPerStallSecond),
+            Pinned = metrics.WithKeysAbove(SlotMove.BytesPerStallSecond).Union(KeyFit.FindUnmovableSlots(view)),
         };
 
         double HeadroomOf(ShardShare shard)

@@ -1,5 +1,6 @@
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.State;
+using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Reconcilers.Projection;
 
@@ -197,6 +198,7 @@ public sealed class ProjectedCluster
             Data = (info.KeyCount, info.KeyMemory, info.FunctionLibraries, info.SearchIndexes),
             Overhead = Math.Max(0, info.UsedMemory - data.KeyMemory),
             Unused = info.ResidentMemory - info.UsedMemory,
+            Releasable = new MemoryUse(info, Sockets: 0).Releasable,
             RunId = info.RunId,
             EvictableFraction = info.EvictableFraction,
             Version = ServerVersion.Of(info),

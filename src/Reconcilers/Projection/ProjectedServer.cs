@@ -34,6 +34,9 @@ public sealed record ProjectedServer(int Shard, int Ordinal, V1Pod Pod, NodeId I
     /// <summary>The bytes by which the resident memory exceeds <c>used_memory</c>.</summary>
     public long Unused { get; init; }
 
+    /// <summary>The part of <see cref="Unused"/> that the allocator can return at once.</summary>
+    public long Releasable { get; init; }
+
     public double EvictableFraction { get; init; }
 
     /// <summary>The server's <c>run_id</c>.</summary>
@@ -101,10 +104,19 @@ public sealed record ProjectedServer(int Shard, int Ordinal, V1Pod Pod, NodeId I
             Config = Config,
             Users = Users,
             Volume = Volume,
-            MoveMethod = SlotMoveMethod.SetSlot,
+
+            // The method changes a forecast only if it decides whether a large key fits.
+            MoveMethod = seen.Usage.LargeKeys.Keys.Count == 0 ? SlotMoveMethod.SetSlot : BestMoveMethod,
         };
         return new PodObservation(pod, Shard, Ordinal, server, WhyNoAnswer: null);
     }
+
+    SlotMoveMethod BestMoveMethod => Version switch
+    {
+        { IsValkey: true } => Version.Major >= 9 ? SlotMoveMethod.ValkeyJob : SlotMoveMethod.SetSlot,
+        { Major: > 8 } or { Major: 8, Minor: >= 4 } => SlotMoveMethod.RedisTask,
+        _ => SlotMoveMethod.SetSlot,
+    };
 
     V1Pod MakeReady(bool reportsResources)
     {
@@ -130,6 +142,7 @@ public sealed record ProjectedServer(int Shard, int Ordinal, V1Pod Pod, NodeId I
             connected_slaves:{(IsMaster ? replicas : 0)}
             used_memory:{Overhead + master.Data.Bytes}
             used_memory_rss:{Overhead + master.Data.Bytes + Unused}
+            mem_fragmentation_bytes:{Math.Max(0, Unused - Releasable)}
             used_memory_dataset:{master.Data.Bytes}
             maxmemory:{DirectiveValues.ParseBytes(Config.GetValueOrDefault("maxmemory", "0"))}
             maxmemory_policy:{Config.GetValueOrDefault("maxmemory-policy")}
@@ -144,6 +157,6 @@ public sealed record ProjectedServer(int Shard, int Ordinal, V1Pod Pod, NodeId I
     {
         { IsValkey: true } => spec.Config.Keys.Append(ModuleVariable.Of(spec.Modules))
             .Any(words => words.Contains("use-coordinator", StringComparison.Ordinal)),
-        var redis => redis is { Major: > 8 } or { Major: 8, Minor: >= 4 },
+        _ => BestMoveMethod == SlotMoveMethod.RedisTask,
     };
 }

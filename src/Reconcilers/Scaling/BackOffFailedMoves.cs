@@ -57,8 +57,21 @@ public static class BackOffFailedMoves
         return (recorded?.Attempt ?? 0) + (IsNewFailure(view, last, recorded) ? 1 : 0);
     }
 
-    static SlotMoveJob? FindLast(List<SlotMoveJob> jobs) => jobs.Find(job => job.State == SlotMoveJobState.InProgress)
-        ?? jobs.MaxBy(job => job.UpdatedAt ?? DateTimeOffset.MinValue);
+    /// <summary>Returns the running or the latest job. One that only its target has cancelled has failed.</summary>
+    static SlotMoveJob? FindLast(List<SlotMoveJob> jobs)
+    {
+        var last = jobs.Find(job => job.State == SlotMoveJobState.InProgress)
+            ?? jobs.MaxBy(job => job.UpdatedAt ?? DateTimeOffset.MinValue);
+        return last is { State: SlotMoveJobState.Cancelled }
+            ? jobs.Find(job => job.Id == last.Id && job.State == SlotMoveJobState.Failed) ?? last
+            : last;
+    }
+
+    /// <summary>
+    /// Whether the job only lost its connection, or was cancelled on its target, as for a replica that fell behind.
+    /// </summary>
+    static bool WasInterrupted(List<SlotMoveJob> jobs, SlotMoveJob failure) =>
+        failure.HasLostConnection || jobs.Exists(job => job.Id == failure.Id && job.State == SlotMoveJobState.Cancelled);
 
     /// <summary>
     /// Whether a slot migration job failed during the current scaling or rebalance, and is not recorded yet. Servers
@@ -99,7 +112,7 @@ public static class BackOffFailedMoves
             return RuleResult.Nothing;
         }
 
-        var recorded = RetryOf(view, source.Shard);
+        var (recorded, now) = (RetryOf(view, source.Shard), view.Observation.At);
         var last = FindLast(jobs);
         if (plan.Remaining == 0 || last is { State: SlotMoveJobState.Done })
         {
@@ -109,7 +122,9 @@ public static class BackOffFailedMoves
         }
 
         var failure = IsNewFailure(view, last, recorded) ? last : null;
-        var retry = failure is null ? recorded : MoveRetry.After(recorded, failure.Id, view.Observation.At);
+        var retry = failure is null ? recorded
+            : recorded is null && WasInterrupted(jobs, failure) ? MoveRetry.AfterInterruption(failure.Id, now)
+            : MoveRetry.After(recorded, failure.Id, now);
         if (retry is not null && running is null && NeedsNoJob(view, plan, source))
         {
             var purpose = $"record that {source} moves its slots key by key, as a job has failed: {failure?.Message}";
@@ -127,12 +142,12 @@ public static class BackOffFailedMoves
         }
 
         var refusal = new Refusal("MoveFailed", Explain(source, retry, jobs.Find(job => job.Id == retry.JobId)));
-        var pause = retry.NextTry - view.Observation.At;
+        var pause = retry.NextTry - now;
         var message = $"shard {source.Shard} moves no slots until the next attempt";
         return new RuleResult(
             steps,
             pause > TimeSpan.Zero ? [new Wait("MoveFailed", message, pause) { IsLocal = true }] : [],
-            [refusal]);
+            retry.WasInterrupted ? [] : [refusal]);
     }
 
     static MoveRetry? RetryOf(ClusterView view, int shard) => MoveRetry.Annotation.Read(view.StatefulSet(shard));
@@ -165,11 +180,15 @@ sealed record MoveRetry(int Attempt, string JobId, DateTimeOffset NextTry)
     static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(10);
     static readonly TimeSpan MaxDelay = TimeSpan.FromMinutes(10);
 
+    /// <summary>Whether the one failed job was only interrupted, which needs neither a delay nor the user.</summary>
+    public bool WasInterrupted { get; init; }
+
     /// <summary>Parses the annotation; returns null if it is missing or malformed.</summary>
-    public static MoveRetry? Parse(string? annotation) => annotation?.Split(' ') is [var attempt, var job, var at]
+    public static MoveRetry? Parse(string? annotation) =>
+        annotation?.Split(' ') is [var attempt, var job, var at, .. ([] or ["interrupted"]) and var rest]
         && int.TryParse(attempt, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         && DateTimeOffset.TryParse(at, CultureInfo.InvariantCulture, out var time)
-            ? new MoveRetry(number, job, time)
+            ? new MoveRetry(number, job, time) { WasInterrupted = rest.Length > 0 }
             : null;
 
     /// <summary>Returns the backoff after one more failure: 10 s at first, then doubling, up to 10 min.</summary>
@@ -180,6 +199,10 @@ sealed record MoveRetry(int Attempt, string JobId, DateTimeOffset NextTry)
         return new MoveRetry(attempt, job, now + (pause < MaxDelay ? pause : MaxDelay));
     }
 
+    public static MoveRetry AfterInterruption(string job, DateTimeOffset now) =>
+        new(1, job, now + TimeSpan.FromSeconds(1)) { WasInterrupted = true };
+
     /// <summary>Formats the backoff as the annotation's value.</summary>
-    public override string ToString() => $"{Attempt} {JobId} {NextTry.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'}";
+    public override string ToString() =>
+        $"{Attempt} {JobId} {NextTry.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'}{(WasInterrupted ? " interrupted" : "")}";
 }

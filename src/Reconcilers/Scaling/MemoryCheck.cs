@@ -38,7 +38,7 @@ public static class MemoryCheck
     }
 
     public static bool Fits(ClusterView view, IReadOnlyList<SlotHolder> holders, IReadOnlyList<SlotTransfer> moves) =>
-        FindShortages(view, holders, moves).Count == 0;
+        FindShortages(view, holders, moves).Count == 0 && LargeKeyCheck.Refuse(view, holders, moves) is null;
 
     /// <summary>
     /// Returns a shortage for each target whose incoming keys do not fit on its shard's server with the least headroom.

@@ -1,4 +1,6 @@
+using Slotwise.Reconcilers.Balancing;
 using Slotwise.Reconcilers.Modules;
+using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Redis.SlotMoves;
 
@@ -18,12 +20,14 @@ public static class MoveMethods
 
         // Servers refuse a server-side migration job while any of their slots is MIGRATING or IMPORTING.
         var isImpossible = job != ModuleMoves.MethodOf(target)
+            || MoveKills.FindKeyLimit(view, source, target) is not null
             || !source.Server.OpenSlots.IsEmpty
             || !target.Server.OpenSlots.IsEmpty;
-        var isUnwise = HasJobSnapshotBug(source.Server)
+        var isUnwise = KeyFit.HasJobSnapshotBug(source.Server)
             || BackOffFailedMoves.CountFailures(view, source) >= MaxFailures
             || LacksMemoryForJob(view, source, target, job);
-        var isNeeded = ModuleMoves.Refuse(source, target, SlotMoveMethod.SetSlot) is not null;
+        var isNeeded = ModuleMoves.Refuse(source, target, SlotMoveMethod.SetSlot) is not null
+            || LargeKeyCheck.NeedsJob(view, source, target);
         return isImpossible || (isUnwise && !isNeeded) ? SlotMoveMethod.SetSlot : job;
     }
 
@@ -38,8 +42,4 @@ public static class MoveMethods
             || memory.Of(source.Shard)?.Cause >= ThrottleCause.CopyAborted
             || (job == SlotMoveMethod.RedisTask && (memory.Of(source.Shard) ?? memory.Of(target.Shard)) is not null);
     }
-
-    /// <summary>Whether the source has the bug that mixes client writes into a job's snapshot (valkey #4104).</summary>
-    static bool HasJobSnapshotBug(ServerObservation source) =>
-        source.HasIoThreads && source.Info.ValkeyVersion is "9.0.5" or "9.1.0" or "9.1.1";
 }

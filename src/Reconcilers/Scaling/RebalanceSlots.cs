@@ -41,7 +41,17 @@ public static class RebalanceSlots
             return new RuleResult(steps, [.. waits, closed], []);
         }
 
+        if (LargeKeyCheck.Refuse(view, plan.Holders, plan.Transfers) is { } tooLarge)
+        {
+            return new RuleResult(steps, waits, [tooLarge, .. MemoryCheck.Refuse(view, plan).Refusals]);
+        }
+
         var (refused, refusals) = MemoryCheck.Refuse(view, plan);
+        if (refused.Count < plan.Transfers.Count && LargeKeyCheck.FindSearches(view, plan) is [_, ..] searches)
+        {
+            return new RuleResult([.. steps, .. searches], waits, refusals);
+        }
+
         var transfers = RoundRobin.Order(view.Observation.At, [.. plan.Transfers.Except(refused)]);
         var moves = transfers.Select(transfer => Move(view, plan, transfer));
         var result = RuleResult.Join([new RuleResult(steps, waits, refusals), .. moves]);
@@ -49,6 +59,7 @@ public static class RebalanceSlots
         return result with
         {
             Steps = plan.Jobs.Count == 0 || startsMore ? result.Steps : [.. result.Steps, Watch(view, plan)],
+            Waits = [.. result.Waits.Distinct()],
             Refusals = [.. result.Refusals.Distinct()],
         };
     }
@@ -96,6 +107,11 @@ public static class RebalanceSlots
         if (FindUnstable(view, source, target) is { } unstable)
         {
             return RuleResult.Of(unstable);
+        }
+
+        if (MoveSafety.FindHold(view, source, target) is { } hold)
+        {
+            return hold;
         }
 
         var closed = transfer.Slots.Except(source.Server.OpenSlots.Union(target.Server.OpenSlots));
@@ -192,6 +208,7 @@ public static class RebalanceSlots
             Search = FragileKeySearch.For(view, source, method, FindOutgoingSlots(view, source)),
             JobSizer = JobSizeOf(view, source),
             Interrupted = OpenSlots.InterruptedTransfersOf(view, source),
+            Safety = MoveSafety.Of(view, source, target),
             Reason = correctsSkew ? $"spec.rebalance.by is {view.Spec.Rebalance.Measure}"
                 : SlotPlan.Of(view)?.Kind == SlotOperationKind.Rebalancing ? "the slots are spread unevenly"
                 : ForecastText.ShardsReason(view),

@@ -2,6 +2,7 @@ using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Redis.Sizes;
 using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Slots;
@@ -68,6 +69,8 @@ public sealed record MoveSlots(
 
     public InterruptedTransfers Interrupted { get; init; } = new();
 
+    public MoveSafety Safety { get; init; } = MoveSafety.None;
+
     public string Reason { get; init; } = "an earlier move was interrupted";
 
     public int Stage => Reshapes ? Stages.Reshaping : Stages.Redis;
@@ -113,9 +116,15 @@ public sealed record MoveSlots(
         }
 
         await using var disposedTarget = target;
+        await using var replicas = new ReplicaSessions();
+        if (await replicas.OpenAsync(Safety, context, cancellationToken) is { } absence)
+        {
+            return StepOutcome.Skipped(absence);
+        }
+
         try
         {
-            return await MoveAsync(source, target, context, cancellationToken);
+            return await MoveAsync(source, target, replicas.Sides, context, cancellationToken);
         }
         catch (RedisServerException e) when (e.Code == "NOPERM")
         {
@@ -179,6 +188,7 @@ public sealed record MoveSlots(
     async Task<StepOutcome> MoveAsync(
         IRedisSession source,
         IRedisSession target,
+        IReadOnlyList<SlotMoveSide> replicas,
         StepContext context,
         CancellationToken cancellationToken)
     {
@@ -186,8 +196,11 @@ public sealed record MoveSlots(
         var nodeTimeout = present < NodeTimeout ? present : NodeTimeout;
         var move = new SlotMove
         {
-            Source = new SlotMoveSide(source, Source.Id),
-            Target = new SlotMoveSide(target, Target.Id),
+            Source = new SlotMoveSide(source, Source.Id) { Name = $"{Source}", MemoryLimit = Safety.SourceLimit },
+            Target = new SlotMoveSide(target, Target.Id) { Name = $"{Target}", MemoryLimit = Safety.TargetLimit },
+            TargetReplicas = replicas,
+            Unreplicated = Safety.Unreplicated,
+            KeyLimit = Safety.KeyLimit,
             Slots = IsThrottled && source is ParallelSession
                 ? Slots.Take(ParallelSession.MaxThrottledSlots)
                 : Slots,
@@ -210,8 +223,8 @@ public sealed record MoveSlots(
 
         Task<StepOutcome> AloneAsync() => MoveAloneAsync(move, nodeTimeout, context, cancellationToken);
 
-        static bool IsUnrelatedToSharing(SlotMoveObstacle obstacle) => obstacle.Kind
-            is SlotMoveObstacleKind.KeyConflict or SlotMoveObstacleKind.Refused or SlotMoveObstacleKind.NotReady;
+        static bool IsUnrelatedToSharing(SlotMoveObstacle obstacle) => obstacle.Kind is not
+            (SlotMoveObstacleKind.LargeKey or SlotMoveObstacleKind.NoMemory or SlotMoveObstacleKind.NoPermission);
     }
 
     async Task<StepOutcome> MoveAloneAsync(
@@ -301,6 +314,8 @@ public sealed record MoveSlots(
 
     StepOutcome Explain(SlotMoveResult result)
     {
+        var found = result.Obstacles.Select(obstacle => obstacle.Key).OfType<SizedKey>();
+        Safety.LargeKeys?.Record([.. found.Where(key => key.Bytes > SlotSize.LargeKey)], threshold: 0);
         if (!result.Started.IsEmpty)
         {
             var started = $"{Source} and {Target} started to move {Plural.Of(result.Started.Count, "slot")}";
@@ -317,6 +332,11 @@ public sealed record MoveSlots(
         var first = result.Obstacles.MinBy(obstacle => obstacle.Kind)!;
         return first.Kind switch
         {
+            // The next plan may choose a migration job for the key, so this refusal is retried soon.
+            SlotMoveObstacleKind.KeyNeedsMemory => StepOutcome.Refused(first.Message, "KeyTooLarge") with
+            {
+                RetryAfter = TimeSpan.FromSeconds(15),
+            },
             SlotMoveObstacleKind.LargeKey => StepOutcome.Refused(
                 $"{first.Message}, more than the {SlotMove.StallLimit.TotalSeconds:0} s that are allowed: "
                 + "split the key (slotwise keys NAME --all finds it)",

@@ -69,11 +69,17 @@ public static class OpenSlots
     {
         var steps = new List<IStep>();
         var waits = new List<Wait>();
+        var refusals = new List<Refusal>();
         foreach (var ((source, target), slots) in RoundRobin.Order(view.Observation.At, FindMoves(view)))
         {
             if (SettleEpochs.FindUnsettled(view, source) is { } wait)
             {
                 waits.Add(wait);
+            }
+            else if (MoveSafety.FindHold(view, source, target) is { } hold)
+            {
+                waits.AddRange(hold.Waits);
+                refusals.AddRange(hold.Refusals);
             }
             else if (view.StatefulSet(source.Shard) is { } set)
             {
@@ -89,12 +95,13 @@ public static class OpenSlots
                     NodeTimeout = RedisConfig.NodeTimeout(view.Spec),
                     AllowEviction = view.AllowsEviction,
                     Interrupted = InterruptedTransfersOf(view, source),
+                    Safety = MoveSafety.Of(view, source, target),
                     IsThrottled = view.Observation.Memory.Throttles(source.Shard, target.Shard),
                 });
             }
         }
 
-        return new RuleResult(steps, [.. waits.Distinct()], []);
+        return new RuleResult(steps, [.. waits.Distinct()], [.. refusals.Distinct()]);
     }
 
     /// <summary>Returns the interrupted moves to finish, with their slots grouped by source and target.</summary>

@@ -21,6 +21,7 @@ public sealed class StepContext(
     static readonly TimeSpan ProbeTimeout = TimeSpan.FromMilliseconds(300);
 
     static readonly RedisCommand<RedisInfo> ServerInfo = ServerCommands.Info("server");
+    static readonly RedisCommand<RedisInfo> ReplicationInfo = ServerCommands.Info("replication");
 
     readonly RedisCredentials? _credentials = Credentials.ForOperator(observation.CredentialsSecret);
     readonly SortedDictionary<string, Task<string?>> _verifications = new(StringComparer.Ordinal);
@@ -101,6 +102,16 @@ public sealed class StepContext(
             await ExecuteAsync(server, queries, precondition, [ServerCommands.Ping], cancellationToken);
         return replies is null ? reason : null;
     }
+
+    /// <summary>Runs a command with a temporary permission; null if another server has that address.</summary>
+    public async Task<RespValue?> QueryWithPermissionAsync(
+        ServerReference server, RedisCommand query, CancellationToken cancellationToken) =>
+        (await ExecuteAsync(server, _ => null, TemporaryPermissions.Wrap(query), cancellationToken)).Replies?[1];
+
+    /// <summary>Reads INFO replication without verifying the server, so no change may rely on the result.</summary>
+    public Task<RedisInfo> ReadReplicationAsync(ServerReference server, CancellationToken cancellationToken) => redis
+        .Get(server.Endpoint, server.PodUid, _credentials)
+        .ExecuteAsync(ReplicationInfo, ReplyTimeout, cancellationToken);
 
     /// <summary>Reads CLUSTER NODES without verifying the server, so no change may be based on the result.</summary>
     public Task<ClusterNodesTable> ReadNodesAsync(ServerReference server, CancellationToken cancellationToken) => redis

@@ -55,6 +55,9 @@ public static class ServerCommands
     /// <summary>An estimate in bytes; null if there is no such key.</summary>
     public static RedisCommand MemoryUsage(byte[] key) => new("MEMORY", "USAGE", key);
 
+    /// <summary>Like <see cref="MemoryUsage"/>, but it measures every element instead of the first five.</summary>
+    public static RedisCommand ExactMemoryUsage(byte[] key) => new("MEMORY", "USAGE", key, "SAMPLES", 0);
+
     /// <summary>
     /// Moves one or more keys of one slot, which blocks both servers. Replies <c>NOKEY</c> if none exists. The timeout
     /// applies to each reply of the target, and is at least 1 ms.

@@ -53,6 +53,7 @@ public readonly record struct ContainerMemory(long Resident, long Limit)
     public static ContainerMemory? Of(RedisInfo info, long? limit) =>
         limit > 0 ? new ContainerMemory(info.ResidentMemory, limit.Value) : null;
 
-    static long LimitFor(long ceiling) =>
+    /// <summary>Returns the container memory limit whose <see cref="Ceiling"/> is at least this high.</summary>
+    public static long LimitFor(long ceiling) =>
         (((ceiling + FixedReserve) * ReserveDivisor / (ReserveDivisor - 1) / Step) + 1) * Step;
 }

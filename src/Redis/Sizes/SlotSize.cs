@@ -23,6 +23,9 @@ public sealed class SlotSize(SlotStats stats)
 
     public long LargestKey => LargestKeys is [var first, ..] ? first : 0;
 
+    /// <summary>Those of the three largest sampled keys that exceed <see cref="LargeKey"/>.</summary>
+    public IReadOnlyList<SizedKey> LargeKeys { get; private set; } = [];
+
     /// <summary>The hash tag of the slot's largest sampled key, with its braces; null if that key has none.</summary>
     public string? Tag { get; private set; }
 
@@ -38,6 +41,9 @@ public sealed class SlotSize(SlotStats stats)
         Sampled = keys.Count;
         _sampledBytes = keys.Sum(key => key.Bytes);
         LargestKeys = keys.Take(3).Select(key => key.Bytes).ToArray();
+        LargeKeys = LargestKey > LargeKey
+            ? [.. keys.Take(3).Where(key => key.Bytes > LargeKey).Select(key => new SizedKey(key.Name, key.Bytes))]
+            : [];
         Tag = keys is [var first, ..] ? TagOf(first.Name) : null;
     }
 

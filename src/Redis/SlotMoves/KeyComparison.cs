@@ -1,3 +1,5 @@
+using Slotwise.Redis.Sizes;
+
 namespace Slotwise.Redis.SlotMoves;
 
 /// <summary>

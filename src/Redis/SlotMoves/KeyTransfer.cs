@@ -1,8 +1,16 @@
+using Slotwise.Redis.Sizes;
+
 namespace Slotwise.Redis.SlotMoves;
 
 /// <summary>Migrates the keys of open slots in batches that block neither server for long.</summary>
+/// <remarks>A batch is sent only when the target's replicas have the one before it.</remarks>
 sealed class KeyTransfer(
-    SlotMove move, KeyListing listing, TargetHeadroom headroom, SlotMoveObstacles obstacles, TimeProvider time)
+    SlotMove move,
+    KeyListing listing,
+    MoveHeadroom headroom,
+    ReplicaConfirmation replicas,
+    SlotMoveObstacles obstacles,
+    TimeProvider time)
 {
     /// <summary>
     /// After this many MIGRATE failures to reach the target, the remaining keys wait for a later attempt.
@@ -26,6 +34,7 @@ sealed class KeyTransfer(
 
     readonly MigratePace _pace = new();
     readonly KeyComparison _comparison = new(move);
+    readonly TargetLimits _limits = new(move.Target.Session);
     int _interruptions;
 
     public long Keys { get; private set; }
@@ -63,7 +72,7 @@ sealed class KeyTransfer(
         }
         while (!Unfinished.IsSubsetOf(obstacles.Blocked)
             && !isTimeUp()
-            && await headroom.FitsAsync(listed, cancellationToken));
+            && headroom.FitsMaxMemory(listed));
     }
 
     // Groups the keys into MIGRATE pipelines within the current byte limit. Each command has keys of one slot.
@@ -108,7 +117,13 @@ sealed class KeyTransfer(
 
     async Task MigrateAsync(List<ListedSlot> batches, CancellationToken cancellationToken)
     {
-        await headroom.LiftClientLimitAsync(batches, cancellationToken);
+        if (!await headroom.FitsNowAsync(batches, cancellationToken))
+        {
+            return;
+        }
+
+        await _limits.LiftForAsync(batches, cancellationToken);
+        var (keysBefore, bytesBefore) = (Keys, Bytes);
         var started = time.GetTimestamp();
         var replies = await TransferAsync(batches, isReplacing: false, cancellationToken);
         _pace.Adjust(batches.Sum(batch => batch.Keys.Sum(MigratePace.Weigh)), time.GetElapsedTime(started));
@@ -122,6 +137,13 @@ sealed class KeyTransfer(
             {
                 HandleReply(batches[index], replies[index]);
             }
+        }
+
+        headroom.RecordSent(Bytes - bytesBefore);
+        var sent = Keys > keysBefore ? SlotSet.Of([.. batches.Select(batch => batch.Slot)]) : SlotSet.Empty;
+        if (await replicas.AwaitAsync(sent, Bytes - bytesBefore, cancellationToken))
+        {
+            await _limits.RestoreAsync(cancellationToken);
         }
     }
 

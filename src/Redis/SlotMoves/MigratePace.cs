@@ -1,3 +1,5 @@
+using Slotwise.Redis.Sizes;
+
 namespace Slotwise.Redis.SlotMoves;
 
 /// <summary>Sizes MIGRATE pipelines by their measured duration, during which both servers are blocked.</summary>

@@ -37,6 +37,12 @@ public sealed class NativeSlotMover(SlotMoveMethod method, TimeProvider time) : 
             return result;
         }
 
+        var lags = new SlotMoveObstacles(result.Obstacles);
+        if (!await new ReplicaConfirmation(move, lags, time).AwaitAsync(SlotSet.Empty, bytes: 0, cancellationToken))
+        {
+            return result with { Obstacles = lags.All };
+        }
+
         var slots = method == SlotMoveMethod.ValkeyJob
             ? await SelectJobSlotsAsync(move.Source.Session, state.Closed, cancellationToken)
             : state.Closed;

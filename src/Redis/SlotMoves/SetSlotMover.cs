@@ -20,7 +20,8 @@ public sealed class SetSlotMover(TimeProvider time) : ISlotMover
         }
 
         move.Interrupted.Observe(views.Source.Server);
-        var run = new SetSlotRun(move, state, time, started);
+        var run = new SetSlotRun(move, state, views.Source.Server, time, started);
+        await run.AwaitReplicasAsync(cancellationToken);
         await run.MoveOpenAsync(cancellationToken);
         await run.MoveClosedAsync(MaxPipeline, cancellationToken);
         return run.Result;

@@ -1,3 +1,5 @@
+using Slotwise.Redis.Sizes;
+
 namespace Slotwise.Redis.SlotMoves;
 
 /// <summary>
@@ -28,21 +30,23 @@ sealed class SetSlotRun
     readonly long _started;
     readonly SlotMoveObstacles _obstacles;
     readonly KeyListing _listing;
-    readonly TargetHeadroom _headroom;
+    readonly MoveHeadroom _headroom;
+    readonly ReplicaConfirmation _replicas;
     readonly KeyTransfer _transfer;
     readonly SlotOwnership _ownership;
     SlotSet _moved;
 
-    public SetSlotRun(SlotMove move, SlotMoveState state, TimeProvider time, long started)
+    public SetSlotRun(SlotMove move, SlotMoveState state, RedisInfo source, TimeProvider time, long started)
     {
         _move = move;
         _state = state;
         _time = time;
         _started = started;
         _obstacles = new SlotMoveObstacles(state.Obstacles);
-        _listing = new KeyListing(move, _obstacles);
-        _headroom = new TargetHeadroom(move, _obstacles);
-        _transfer = new KeyTransfer(move, _listing, _headroom, _obstacles, time);
+        _headroom = new MoveHeadroom(move, _obstacles, time);
+        _replicas = new ReplicaConfirmation(move, _obstacles, time);
+        _listing = new KeyListing(move, source, _headroom, _obstacles);
+        _transfer = new KeyTransfer(move, _listing, _headroom, _replicas, _obstacles, time);
         _ownership = new SlotOwnership(move, state.IsTargetValkey);
         _moved = state.Moved;
     }
@@ -50,6 +54,10 @@ sealed class SetSlotRun
     public SlotMoveResult Result => new(_moved, _transfer.Keys, _obstacles.All) { Bytes = _transfer.Bytes };
 
     bool IsTimeUp => _obstacles.IsStopped || _time.GetElapsedTime(_started) >= _move.TimeBudget;
+
+    /// <summary>Stops the round before it opens a slot, unless the target's replicas catch up.</summary>
+    public Task AwaitReplicasAsync(CancellationToken cancellationToken) =>
+        _replicas.AwaitAsync(SlotSet.Empty, bytes: 0, cancellationToken);
 
     /// <summary>Finishes the open slots. This runs first, because they cause redirections for clients.</summary>
     public async Task MoveOpenAsync(CancellationToken cancellationToken)
@@ -84,7 +92,7 @@ sealed class SetSlotRun
                 var keys = counts.Where(count => nonEmpty.Contains(count.Slot)).Sum(count => count.Keys);
                 var listed = await _listing.ReadAsync(nonEmpty, keys, cancellationToken);
                 var possible = group.Except(_obstacles.Blocked);
-                if (await _headroom.FitsAsync(listed, cancellationToken))
+                if (_headroom.FitsMaxMemory(listed))
                 {
                     await MoveGroupAsync(possible, listed, cancellationToken);
                 }

@@ -21,6 +21,14 @@ public static class SlotJobCommands
     /// </summary>
     public static RedisCommand<long> CancelRedisTask(string id) => new(Replies.Integer, "CLUSTER", "MIGRATION", "CANCEL", "ID", id);
 
+    /// <summary>
+    /// Aborts all imports on their target, and returns a count. Only the target can do that safely: a Valkey source
+    /// that cancels a job takes writes again, even if the target is just taking over the slots.
+    /// </summary>
+    public static RedisCommand<long> AbortImports(SlotMoveMethod method) => method == SlotMoveMethod.ValkeyJob
+        ? new(Replies.Integer, "CLIENT", "KILL", "FLAGS", "i")
+        : new(Replies.Integer, "CLUSTER", "MIGRATION", "CANCEL", "ALL");
+
     /// <summary>Starts one job on the source for one or more slots, or fails for all (Valkey 9.0).</summary>
     public static RedisCommand<string> StartValkeyJob(SlotSet slots, NodeId target) =>
         new(Replies.Status, ["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", .. RangeBounds(slots), "NODE", target]);

@@ -12,6 +12,15 @@ public sealed record SlotMove
 
     public required SlotMoveSide Target { get; init; }
 
+    /// <summary>The target's replicas. No key is sent while one of them lacks keys that were sent before.</summary>
+    public IReadOnlyList<SlotMoveSide> TargetReplicas { get; init; } = [];
+
+    /// <summary>Records the moved keys that the target's replicas may lack.</summary>
+    public UnreplicatedKeys Unreplicated { get; init; } = new();
+
+    /// <summary>The size above which no key may move, whether or not it seems to fit; null for no limit.</summary>
+    public KeyLimit? KeyLimit { get; init; }
+
     /// <summary>The slots to migrate. Those that have already moved are skipped.</summary>
     public required SlotSet Slots { get; init; }
 
@@ -42,8 +51,18 @@ public sealed record SlotMove
     public InterruptedTransfers Interrupted { get; init; } = new();
 }
 
-/// <summary>The source or target of a migration. Its node ID has been verified on the session.</summary>
-public sealed record SlotMoveSide(IRedisSession Session, NodeId Id);
+/// <summary>A server that takes part in a migration. Its identity has been verified on the session.</summary>
+public sealed record SlotMoveSide(IRedisSession Session, NodeId Id)
+{
+    /// <summary>The server's name in messages.</summary>
+    public string Name { get; init; } = $"{Session.Endpoint}";
+
+    /// <summary>The memory limit of the server's container in bytes; null for none.</summary>
+    public long? MemoryLimit { get; init; }
+}
+
+/// <param name="Reason">Why larger keys must not move, with the remedy.</param>
+public sealed record KeyLimit(long Bytes, string Reason);
 
 /// <summary>Migrates slots between masters. It reads the progress of earlier calls from the servers.</summary>
 public interface ISlotMover

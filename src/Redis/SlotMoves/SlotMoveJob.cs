@@ -21,6 +21,9 @@ public sealed record SlotMoveJob(
     /// as failed. But Redis does not retry it, and keeps listing it whether or not it is cancelled again.
     /// </summary>
     public bool WasCancelledByPause { get; init; }
+
+    /// <summary>Whether a Valkey job failed because the other side closed its connection.</summary>
+    public bool HasLostConnection => Message.StartsWith("Connection lost", StringComparison.Ordinal);
 }
 
 public enum SlotMoveJobState

@@ -1,3 +1,5 @@
+using Slotwise.Redis.Sizes;
+
 namespace Slotwise.Redis.SlotMoves;
 
 /// <summary>
@@ -17,16 +19,22 @@ public sealed record SlotMoveResult(SlotSet Moved, long Keys, IReadOnlyList<Slot
         new(SlotSet.Empty, 0, [new SlotMoveObstacle(SlotMoveObstacleKind.NotReady, SlotSet.Empty, reason)]);
 }
 
-/// <summary>Why slots cannot move. An empty set means all slots. The message never names keys.</summary>
+/// <summary>Why slots cannot move. An empty set means all slots.</summary>
 public sealed record SlotMoveObstacle(SlotMoveObstacleKind Kind, SlotSet Slots, string Message)
 {
     /// <summary>How long a large key would block both servers.</summary>
     public TimeSpan Stall { get; init; }
+
+    /// <summary>The key for which memory is lacking.</summary>
+    public SizedKey? Key { get; init; }
 }
 
 /// <summary>Why slots cannot move. The kinds that need intervention come first.</summary>
 public enum SlotMoveObstacleKind
 {
+    /// <summary>Moving a key could exhaust a server's memory.</summary>
+    KeyNeedsMemory,
+
     /// <summary>A key would block both servers for longer than allowed.</summary>
     LargeKey,
 
@@ -40,6 +48,9 @@ public enum SlotMoveObstacleKind
 
     /// <summary>A server rejected a command or could not reach the other one. A retry may succeed.</summary>
     Refused,
+
+    /// <summary>A replica of the target is behind, or a server's memory is in use for the moment.</summary>
+    Postponed,
 
     /// <summary>The plan is out of date: the servers are not ready, or the slots are not theirs.</summary>
     NotReady,

@@ -49,6 +49,7 @@ sealed partial class Redaction
 
     public string OfText(string text)
     {
+        text = KeyText.RedactNames(text, "the cluster's status");
         text = LogTail().Replace(HashOrKey().Replace(text, Hidden), Hidden);
         foreach (var secret in _secrets)
         {

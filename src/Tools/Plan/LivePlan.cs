@@ -46,6 +46,9 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
         }
 
         var observation = WithSecrets(await ObserveAsync(wanted, cancellationToken));
+        (observation, var unsized) =
+            await LargeKeySearch.AddAsync(observation, ContextFor(observation), cancellationToken);
+        _remarks.AddRange(unsized is null ? [] : [unsized]);
         var forecast = Simulate(observation, refuse: _ => null, cancellationToken);
         var refusals = await TryStepsAsync(observation, forecast, cancellationToken);
         var (inUse, unsearched) =

@@ -22,6 +22,7 @@ static partial class SourceReasons
         ("PodResize.cs", ["PodResizePending", "PodResizeInProgress", "Error", "RestartContainer", "BestEffort",
             "Guaranteed", "Burstable"]),
         ("JobObjects.cs", ["FallbackToLogsOnError", "Never", "OnRootMismatch", "RuntimeDefault"]),
+        ("JobWatch.cs", ["Cancel"]),
         ("LoaderObjects.cs", ["Never"]),
         ("ReplacePod.cs", ["Retain"]),
         ("UserPasswordSecret.cs", ["Opaque"]),

@@ -55,8 +55,8 @@ public sealed class RebalanceSlotsTests
         {
             "a replica of the surplus shard is not in sync",
             ScalingIn().Server("orders-2-1", replica => replica.Info["master_link_status"] = "down"),
-            "move 2730 slots from orders-2-0 to orders-1-0",
-            "move 2731 slots from orders-2-0 to orders-0-0"
+            "waits: Moving",
+            "waits: Moving"
         },
         {
             "the new master does not serve yet",
@@ -168,7 +168,6 @@ public sealed class RebalanceSlotsTests
         {
             "the surplus master is being deleted",
             ScalingIn().Server("orders-2-0", master => master.IsTerminating = true),
-            "waits: Moving",
             "waits: Moving"
         },
         {

@@ -1,3 +1,4 @@
+using Slotwise.Redis.Sizes;
 using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Redis.Tests.SlotMoves;

@@ -92,6 +92,28 @@ public sealed record MemoryUse(int Megabytes, TimeSpan Time) : Incident(Kind)
     public override void Happen(IWorld world) => world.UseMemory(Megabytes, Time);
 }
 
+/// <summary>An application keeps one large key, a hash or a string, in the last shard for a while.</summary>
+public sealed record LargeKey(string Type, int Megabytes, TimeSpan Time) : Incident(Kind)
+{
+    public const string Kind = "keep-large-key";
+
+    public override TimeSpan Lasts => Time;
+
+    protected override IEnumerable<string> Arguments => [Type, $"{Megabytes}", Seconds(Time)];
+
+    public override void Happen(IWorld world) => world.KeepLargeKey(Type, Megabytes, Time);
+}
+
+/// <summary>The replicas of the next master that receives moved keys lag for a while.</summary>
+public sealed record LaggingReplicas(TimeSpan Time) : Incident(Kind)
+{
+    public const string Kind = "lag-replicas";
+
+    protected override IEnumerable<string> Arguments => [Seconds(Time)];
+
+    public override void Happen(IWorld world) => world.LagReplicas(Time);
+}
+
 /// <summary>Applications overwrite so many scattered keys a second on each master, for a while.</summary>
 public sealed record WriteFlood(int Rate, TimeSpan Time) : Incident(Kind)
 {

@@ -133,6 +133,12 @@ public interface IWorld
     /// <summary>See <see cref="MemoryUse"/>.</summary>
     void UseMemory(int megabytes, TimeSpan lasts);
 
+    /// <summary>See <see cref="LargeKey"/>.</summary>
+    void KeepLargeKey(string type, int megabytes, TimeSpan lasts);
+
+    /// <summary>See <see cref="LaggingReplicas"/>.</summary>
+    void LagReplicas(TimeSpan lasts);
+
     /// <summary>See <see cref="WriteFlood"/>.</summary>
     void FloodWrites(int rate, TimeSpan lasts);
 

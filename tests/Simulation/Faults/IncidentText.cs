@@ -55,6 +55,8 @@ public static class IncidentText
             [TrafficChange.Kind, var percent] => new TrafficChange(int.Parse(percent, CultureInfo.InvariantCulture)),
             [MemoryUse.Kind, var size, var time] => new MemoryUse(
                 int.Parse(size, CultureInfo.InvariantCulture), Time(time)),
+            [LargeKey.Kind, var type, var size, var time] => new LargeKey(type, int.Parse(size, null), Time(time)),
+            [LaggingReplicas.Kind, var time] => new LaggingReplicas(Time(time)),
             [WriteFlood.Kind, var rate, var time] => new WriteFlood(
                 int.Parse(rate, CultureInfo.InvariantCulture), Time(time)),
             [ModuleUse.Kind, var time] => new ModuleUse(Time(time)),

@@ -1,4 +1,6 @@
 using Slotwise.Kubernetes.Api;
+using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Objects;
 using Slotwise.Simulation.Clock;
 using Slotwise.Simulation.Kubernetes.Api;
 using Slotwise.Simulation.Kubernetes.Control;
@@ -126,4 +128,8 @@ public sealed class SimulatedKubernetes
             pod.Files.HearObject(name);
         }
     }
+
+    /// <summary>The memory limit of a pod's first container, in bytes; null for none.</summary>
+    public long? MemoryLimitOf(NamespacedName pod) =>
+        (long?)RedisConfig.MemoryLimit(Caches.Pods.Get(pod)?.Spec?.Containers[0].Resources);
 }

@@ -6,7 +6,8 @@ public static class LawBook
     /// <summary>A set of them for one run, as they remember what they saw.</summary>
     public static IReadOnlyList<Law> Open() =>
     [
-        new ForksKillNoServer(),
+        new CopiesKillNoServer(),
+        new MovesWaitForReplicas(),
         new KeysSurvive(),
         new SlotsStayOwned(),
         new OwnersAreRemembered(),

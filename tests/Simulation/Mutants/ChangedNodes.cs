@@ -26,6 +26,11 @@ sealed class ChangedNodes(IRedisServers inner) : IRedisServers
 
     public bool OverlooksForks { get; init; }
 
+    public bool OverlooksLargeKeys { get; init; }
+
+    /// <summary>Every replica seems to be far ahead.</summary>
+    public bool OverlooksLag { get; init; }
+
     public bool TellsSourceFirst { get; init; }
 
     public bool IgnoresFailedMigrations { get; init; }
@@ -63,6 +68,8 @@ sealed class ChangedNodes(IRedisServers inner) : IRedisServers
             changed[index] = commands[index].Name switch
             {
                 "CLUSTER INFO" when TakesAllForServing => Replace(changed[index], State, "cluster_state:ok"),
+                "MEMORY USAGE" when OverlooksLargeKeys => RespValue.Integer(100),
+                "INFO" when OverlooksLag => Replace(changed[index], "slave_repl_offset:", "slave_repl_offset:99999"),
                 "INFO" when OverlooksForks => Replace(changed[index], "bgsave_in_progress:1", "bgsave_in_progress:0"),
                 "INFO" when TakesAllForLinked => Replace(Replace(changed[index], Link, "master_link_status:up"), Known, Known + "1"),
                 "CONFIG GET" when LoosensFences => RespValue.Array(

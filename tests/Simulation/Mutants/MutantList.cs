@@ -8,5 +8,6 @@ public static class MutantList
         .. PlanMutants.All, .. RollingMutants.All, .. FailoverMutants.All, .. CanaryMutants.All, .. RedisMutants.All,
         .. KubernetesMutants.All, .. ScriptMutants.All, .. FeatureMutants.All, .. ForkMutants.All,
         .. CloudMutants.All,
+        .. MoveMutants.All,
     ];
 }

@@ -50,6 +50,7 @@ sealed partial class ClusterCase
         Containers = new RedisContainers(Redis) { StartsAlways = startsAlways };
         Kubernetes = new SimulatedKubernetes(Simulator, Network, Containers, new KubernetesDelays(), hosts);
         Kubernetes.Addresses.Released = Redis.RemoveAddress;
+        Redis.MemoryLimitOf = server => Kubernetes.MemoryLimitOf(Key with { Name = server.Name });
         Caches = new ClusterCaches
         {
             Clusters = Kubernetes.Caches.Clusters,

@@ -15,7 +15,7 @@ public sealed partial class RunWorld
     /// <summary>Most are in the lower slots, so that equal numbers of slots are no balance.</summary>
     static readonly string[] LargeKeys = [.. Enumerable.Range(0, 32).Select(one => $"{SlotTags.Of(one * 420)}large")];
 
-    (long Bytes, TimeSpan Until) _largeKeys;
+    (string[] Names, long Bytes, TimeSpan Until) _largeKeys = (LargeKeys, 0, default);
 
     /// <summary>Those of the spec, or those that autoscaling has chosen.</summary>
     public int WantedShards => (Cluster?.Spec, Autoscaled) switch
@@ -34,7 +34,7 @@ public sealed partial class RunWorld
             ? (int.Parse(shards, CultureInfo.InvariantCulture), int.Parse(asked, CultureInfo.InvariantCulture))
             : null;
 
-    bool HasLargeKeys => Servers.Any(server => LargeKeys.Any(key => server.View.Keys.TryGet(key, out _)));
+    bool HasLargeKeys => Servers.Any(server => _largeKeys.Names.Any(key => server.View.Keys.TryGet(key, out _)));
 
     public void UseCpu(int percent)
     {
@@ -45,12 +45,15 @@ public sealed partial class RunWorld
     }
 
     public void UseMemory(int megabytes, TimeSpan lasts) =>
-        _largeKeys = (((long)megabytes << 20) / LargeKeys.Length, Simulator.Now + lasts);
+        _largeKeys = (LargeKeys, ((long)megabytes << 20) / LargeKeys.Length, Simulator.Now + lasts);
+
+    public void KeepLargeKey(string type, int megabytes, TimeSpan lasts) =>
+        _largeKeys = ([$"{SlotTags.Of(16000)}:{type}"], (long)megabytes << 20, Simulator.Now + lasts);
+
+    public void LagReplicas(TimeSpan lasts) => Redis.LagAtNextMove = lasts;
 
     public void FloodWrites(int rate, TimeSpan lasts)
     {
-        Redis.MemoryLimitOf = server => (long?)RedisConfig.MemoryLimit(
-            Kubernetes.Caches.Pods.Get(Key with { Name = server.Name })?.Spec?.Containers[0].Resources);
         SetFlood(rate);
         Simulator.After(lasts, () => SetFlood(0));
 
@@ -98,7 +101,7 @@ public sealed partial class RunWorld
         StoredValue? value = Simulator.Now < _largeKeys.Until ? new StoredValue("1", _largeKeys.Bytes) : null;
         foreach (var server in Servers.Where(server => _largeKeys.Bytes > 0 && server.Users!.LetClientsWrite))
         {
-            Keep(server, LargeKeys, value);
+            Keep(server, _largeKeys.Names, value);
         }
     }
 

@@ -61,6 +61,7 @@ public sealed partial class RunWorld
         };
         var delays = KubernetesDelays.Draw(Simulator.NewRandom("delays"));
         Kubernetes = new SimulatedKubernetes(Simulator, Network, Containers, delays, scenario.Shape.Zones.Length);
+        Redis.MemoryLimitOf = server => Kubernetes.MemoryLimitOf(Key with { Name = server.Name });
         foreach (var host in Kubernetes.Hosts)
         {
             host.Zone = $"zone-{scenario.Shape.Zones[host.Index]}";

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Objects;
 public static class Credentials
 {
     /// <summary>The user of the operator, the probes and the hooks.</summary>
-    public const string OperatorUser = "slotwise-operator";
+    public const string OperatorUser = TemporaryPermissions.User;
 
     /// <summary>The user for replication and slot migration between servers.</summary>
     public const string ReplicationUser = "slotwise-replication";

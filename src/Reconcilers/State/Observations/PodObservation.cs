@@ -75,6 +75,10 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     /// <summary>When the pod became Ready, by its node's clock; null while it is not Ready.</summary>
     public DateTimeOffset? ReadySince => IsReady ? Condition("Ready")!.LastTransitionTime : null;
 
+    /// <summary>Since when the pod has not been Ready; null while it is.</summary>
+    public DateTimeOffset? UnreadySince =>
+        IsReady ? null : Condition("Ready")?.LastTransitionTime ?? Pod.Metadata.CreationTimestamp;
+
     /// <summary>
     /// Names the sidecar or readiness gate that keeps the pod unready although its server passes the readiness probe;
     /// null if there is none.

@@ -27,6 +27,9 @@ public sealed class SlotWeights(Func<int, double> weigh)
 /// <summary>The keys and bytes of each slot at the last survey. They stay valid when slots move.</summary>
 public sealed record SlotMetrics(DateTimeOffset At, SlotWeights Keys, SlotWeights Bytes)
 {
+    /// <summary>The bytes that each slot's sampled keys explain. <see cref="Bytes"/> adds up to all memory.</summary>
+    public SlotWeights? SampledBytes { get; init; }
+
     /// <summary>Each slot's CPU time, in microseconds per second; null while it is unknown.</summary>
     public SlotWeights? Load { get; init; }
 

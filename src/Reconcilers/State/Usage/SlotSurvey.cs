@@ -95,12 +95,14 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan sampleTime)
     SlotMetrics Combine(List<(Member Master, SlotSampler Sampler)> shards, int? readings)
     {
         var (keys, bytes) = (new float[SlotSet.SlotCount], new float[SlotSet.SlotCount]);
+        var sampled = new float[SlotSet.SlotCount];
         foreach (var (master, sampler) in shards)
         {
             var (usual, scale) = (sampler.TypicalKeySize, master.Server.Info.KeyMemory / Math.Max(1, sampler.Bytes));
             foreach (var slot in sampler.Slots.Where(slot => slot.Stats.Keys > 0))
             {
                 keys[slot.Stats.Slot] = slot.Stats.Keys;
+                sampled[slot.Stats.Slot] = (float)slot.Estimate(usual);
                 bytes[slot.Stats.Slot] = (float)(slot.Estimate(usual) * scale);
             }
         }
@@ -113,6 +115,7 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan sampleTime)
         var load = readings is { } least ? _load.Sustained(least) : null;
         return new(time.GetUtcNow(), new(slot => keys[slot]), new(slot => bytes[slot]))
         {
+            SampledBytes = new(slot => sampled[slot]),
             Load = load,
             MissesScripts = load is not null && _scripts.Zip(_scripts.Skip(1), (one, next) =>
                 (next.Microseconds - one.Microseconds) / (next.At - one.At).TotalSeconds)

@@ -11,6 +11,9 @@ public sealed record UsageObservation
 
     public string? SurveyFailure { get; init; }
 
+    /// <summary>The keys that may be too large to move; none while the number of shards is as specified.</summary>
+    public LargeKeys LargeKeys { get; init; } = LargeKeys.None;
+
     /// <summary>The slots that, when last measured, each held more data than a whole shard would if balanced.</summary>
     public IReadOnlyList<int> LargeSlots { get; init; } = [];
 

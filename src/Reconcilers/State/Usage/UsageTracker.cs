@@ -9,6 +9,7 @@ public sealed class UsageTracker(TimeProvider time)
 
     UsageObservation _usage = new();
     SlotSurvey? _survey;
+    LargeKeyTracker? _largeKeys;
     DateTimeOffset _surveyedAt;
     int _surveyedShards;
     (string RunIds, List<RedisInfo> Infos, long Evicted) _counters;
@@ -42,7 +43,12 @@ public sealed class UsageTracker(TimeProvider time)
         }
 
         var isSkewed = Skew.OfMemory(FindMasters(seen) ?? []) is { IsNotable: true };
-        return new() { Metrics = survey.Metrics, SkewedSince = isSkewed ? DateTimeOffset.UnixEpoch : null };
+        return new()
+        {
+            Metrics = survey.Metrics,
+            SkewedSince = isSkewed ? DateTimeOffset.UnixEpoch : null,
+            LargeKeys = await TrackLargeKeysAsync(seen, FindMasters(seen) ?? [], survey.Metrics, connect, token),
+        };
     }
 
     internal async Task<UsageObservation> UpdateAsync(
@@ -58,7 +64,7 @@ public sealed class UsageTracker(TimeProvider time)
         }
 
         var spec = seen.Cluster.Spec;
-        var isChanging = masters.Count != spec.Shards || seen.Objects.StatefulSets.Any(SlotOperation.Annotation.IsOn);
+        var isChanging = IsChanging(seen, masters);
 
         var isSkewed = !isChanging && Skew.IsStillNotable(
             _usage.SkewedSince is not null, factor => Skew.OfMemory(masters, factor));
@@ -82,10 +88,26 @@ public sealed class UsageTracker(TimeProvider time)
         {
             Metrics = _survey?.Metrics,
             SurveyFailure = _survey?.Failure,
+            LargeKeys = await TrackLargeKeysAsync(seen, masters, _survey?.Metrics, connect, token),
             SkewedSince = isSkewed ? _usage.SkewedSince ?? seen.At : null,
             Samples = spec.Autoscaling is { } autoscaling ? AddSample(seen.At, masters, autoscaling, isChanging) : [],
         };
     }
+
+    async Task<LargeKeys> TrackLargeKeysAsync(
+        ClusterObservation seen,
+        List<Member> masters,
+        SlotMetrics? metrics,
+        Func<Member, IRedisServer> connect,
+        CancellationToken token)
+    {
+        _largeKeys = IsChanging(seen, masters) ? _largeKeys ?? new(time) : null;
+        await (_largeKeys?.MeasureAsync(masters, metrics, connect, token) ?? Task.CompletedTask);
+        return _largeKeys?.Snapshot() ?? LargeKeys.None;
+    }
+
+    static bool IsChanging(ClusterObservation seen, List<Member> masters) =>
+        masters.Count != seen.Cluster.Spec.Shards || seen.Objects.StatefulSets.Any(SlotOperation.Annotation.IsOn);
 
     static bool WantsLoad(ClusterObservation seen) => seen.Cluster.Spec.Rebalance.Measure == RebalanceMeasure.Load;
 

@@ -15,7 +15,7 @@ public static class CommandKinds
                 or "CLUSTER INFO" or "CLUSTER NODES" or "CLUSTER MYID" or "CLUSTER SLOTS" or "CLUSTER SHARDS" or "CLUSTER COUNTKEYSINSLOT" or "CLUSTER GETKEYSINSLOT" or "CLUSTER KEYSLOT"
                 or "CLUSTER GETSLOTMIGRATIONS" or "HGETALL" or "SMEMBERS" or "LRANGE" or "ZRANGE" or "CLIENT LIST"
                 or "CLUSTER LINKS" or "CLUSTER SLOT-STATS" or "SCAN" or "WAIT" => false,
-            "MODULE" or "COMMAND LIST" => false,
+            "MODULE" or "COMMAND LIST" or "HLEN" or "MEMORY PURGE" => false,
             "CLUSTER MIGRATION" => command.ArgumentText(2) != "STATUS",
             _ => true,
         };

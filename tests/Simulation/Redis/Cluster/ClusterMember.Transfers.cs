@@ -203,6 +203,14 @@ sealed partial class ClusterMember
         }
     }
 
+    /// <summary>CLIENT KILL FLAGS i: the target closes the connections of its imports.</summary>
+    public int KillImports()
+    {
+        var imports = _transfers.Where(record => record is { IsRunning: true, IsExport: false }).ToList();
+        imports.ForEach(record => record.Transfer?.FailAtTarget("Connection lost to target"));
+        return imports.Count;
+    }
+
     RespValue CancelTasks(RedisCommand command)
     {
         var id = command.ArgumentText(3).Equals("ID", StringComparison.OrdinalIgnoreCase) ? command.ArgumentText(4) : null;

@@ -1,4 +1,5 @@
 using Slotwise.Redis;
+using Slotwise.Simulation.Redis.Commands;
 using Slotwise.Simulation.Redis.Data;
 using Slotwise.Simulation.Redis.Server;
 
@@ -45,6 +46,13 @@ sealed class SlotTransfer
         SourceRecord.Enter(TransferState.Copying, Source.Now);
         var keys = Source.Data.Keys.All.Where(entry => Slots.Contains(SlotHash.Of(entry.Key))).ToList();
         _isStreaming = true;
+        Target.World.BeginMoveTo(Target);
+        if (Target.Replication.Replicas.Any(link => link.LagsSince is not null))
+        {
+            // This stands for the keys that a real target passes on while they arrive.
+            Target.Replication.Append(WriteOperation.Ping);
+        }
+
         var duration = Source.World.SyncMinimum + TimeSpan.FromSeconds(keys.Sum(entry => Keyspace.SizeOf(entry.Key, entry.Value)) / Source.World.SyncBytesPerSecond);
         Source.After(duration, () => Send(() =>
         {
@@ -148,6 +156,15 @@ sealed class SlotTransfer
             return;
         }
 
+        if (!_staged.All.All(entry => TransferMemory.Receive(Target, entry.Key, entry.Value, isJob: true)))
+        {
+            return;
+        }
+
+        Target.World.LongestLagAtTakeover = Target.Replication.Replicas
+            .Select(link => Target.Now - link.LagsSince ?? TimeSpan.Zero)
+            .Append(Target.World.LongestLagAtTakeover)
+            .Max();
         foreach (var (key, value) in _staged.All)
         {
             Target.Data.Write(new WriteOperation(WriteKind.Set, key, value));

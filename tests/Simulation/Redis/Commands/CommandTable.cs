@@ -56,6 +56,8 @@ static class CommandTable
             "EXISTS" => RespValue.Integer(CommandKeys.Of(command, name).Count(key => keys.TryGet(key, out _))),
             "TYPE" => RespValue.SimpleString(
                 keys.TryGet(command.ArgumentText(1), out _) ? ServerModule.TypeOf(command.ArgumentText(1)) : "none"),
+            "HLEN" => RespValue.Integer(
+                keys.TryGet(command.ArgumentText(1), out var hash) ? hash.Size / TransferMemory.FieldBytes : 0),
             "DUMP" => keys.TryGet(command.ArgumentText(1), out var value) ? RespValue.Text(KeyDump.Of(value)) : RespValue.Null,
             "RESTORE" or "RESTORE-ASKING" => Restore(server, command),
             "SCAN" when command.ArgumentText(4) == "TYPE" && command.ArgumentText(5) != "string" =>
@@ -65,6 +67,7 @@ static class CommandTable
             "COMMAND LIST" => ModuleReplies.CommandsOf(server, command.ArgumentText(4)),
             "DBSIZE" => RespValue.Integer(keys.Count),
             "MEMORY USAGE" => keys.TryGet(command.ArgumentText(2), out var value) ? RespValue.Integer(Keyspace.SizeOf(command.ArgumentText(2), value)) : RespValue.Null,
+            "MEMORY PURGE" => RespValue.Ok,
             "INFO" => RespValue.Text(InfoText.Of(server)),
             "BGREWRITEAOF" => server.Data.RewriteOnRequest(),
             "CONFIG GET" => GetConfig(server, command),
@@ -75,6 +78,7 @@ static class CommandTable
             "ACL DELUSER" => RespValue.Integer(server.Users?.Delete(Texts(command, 2)) ?? 0),
             "CLIENT LIST" when command.ArgumentText(3) == "replica" =>
                 RespValue.Text(server.Replication.ListReplicas()),
+            "CLIENT KILL" when command.ArgumentText(2) == "FLAGS" => RespValue.Integer(server.Cluster.KillImports()),
             "CLIENT KILL" when command.ArgumentText(2) == "ID" =>
                 RespValue.Integer(server.Replication.KillReplicas(command.ArgumentText(3))),
             "CLIENT KILL" when command.ArgumentText(3) == "replica" =>

@@ -69,6 +69,11 @@ sealed class KeyMigration
             return;
         }
 
+        if (!TransferMemory.Send(server, migration._keys.Sum(entry => entry.Value.Size)))
+        {
+            return;
+        }
+
         migration.Connect(new RedisEndpoint(command.ArgumentText(1), int.Parse(command.ArgumentText(2), CultureInfo.InvariantCulture)));
     }
 
@@ -96,6 +101,12 @@ sealed class KeyMigration
         _timer = _server.Simulator.After(_timeout + transfer, () => End(RespValue.Error(Silent)));
         _server.World.NewWire(_server.Address, target.Address).Send(() => target.Receive(() =>
         {
+            target.World.BeginMoveTo(target);
+            if (!_keys.TrueForAll(entry => TransferMemory.Receive(target, entry.Key, entry.Value, isJob: false)))
+            {
+                return;
+            }
+
             var replies = Restore(target);
             if (transfer > TimeSpan.Zero)
             {

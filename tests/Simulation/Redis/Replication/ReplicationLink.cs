@@ -31,6 +31,20 @@ sealed class ReplicationLink(ServerProcess master, ServerProcess replica)
     /// <summary>When it last said so, in seconds.</summary>
     public long AcknowledgedAt { get; set; }
 
+    /// <summary>Since when the replica applies nothing, although it answers; null if it keeps up.</summary>
+    public TimeSpan? LagsSince { get; private set; }
+
+    /// <summary>Holds the stream back at the master for a while, so it is lost with the master.</summary>
+    public void Lag(TimeSpan lasts)
+    {
+        LagsSince = master.Now;
+        master.After(lasts, () =>
+        {
+            LagsSince = null;
+            Pump(master.Replication.History, master.Replication.Offset);
+        });
+    }
+
     /// <summary>Something that the master says; taken by the replica as soon as it can.</summary>
     public void Tell(Action<ReplicationState> what) => _toReplica.Send(() => Arrive(what));
 
@@ -51,7 +65,7 @@ sealed class ReplicationLink(ServerProcess master, ServerProcess replica)
     /// <summary>Sends what the replica has not been sent yet; what is written while that is under way follows it.</summary>
     public void Pump(History history, long upTo)
     {
-        if (_isInFlight || Stage != ReplicaStage.Online || Sent >= upTo || !IsOpenAtMaster)
+        if (_isInFlight || LagsSince is not null || Stage != ReplicaStage.Online || Sent >= upTo || !IsOpenAtMaster)
         {
             return;
         }

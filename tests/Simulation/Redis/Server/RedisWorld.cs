@@ -55,6 +55,22 @@ public sealed class RedisWorld(Simulator simulator, Network network)
 
     public List<ServerProcess> KilledForMemory { get; } = [];
 
+    /// <summary>For how long the replicas of the next server that receives moved keys apply nothing.</summary>
+    public TimeSpan? LagAtNextMove { get; set; }
+
+    /// <summary>The longest that a replica had lagged when its master took over the slots of a job.</summary>
+    public TimeSpan LongestLagAtTakeover { get; set; }
+
+    /// <summary>To be called when keys begin to arrive at a server.</summary>
+    internal void BeginMoveTo(ServerProcess target)
+    {
+        if (LagAtNextMove is { } lag)
+        {
+            LagAtNextMove = null;
+            target.Replication.Replicas.ToList().ForEach(link => link.Lag(lag));
+        }
+    }
+
     /// <summary>Told right before a fatal value ends a server, and when it has made one hang.</summary>
     public Action<ServerProcess>? Harming { get; set; }
 

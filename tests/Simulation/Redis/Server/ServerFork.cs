@@ -90,7 +90,7 @@ sealed class ServerFork(ServerProcess server)
         CountWrites();
         if (ServerMemory.Used(server) + Copied > server.World.MemoryLimitOf(server))
         {
-            server.DieOfFork();
+            server.ExhaustMemory();
             return;
         }
 

@@ -17,7 +17,8 @@ public sealed record ServerModule(string Name, string Path, string Type)
 
     public IReadOnlyList<string> Keys { get; } = [$"{Type}:a", $"{Type}:b", $"{Type}:c"];
 
-    public static string TypeOf(string key) => All.FirstOrDefault(one => one.Keys.Contains(key))?.Type ?? "string";
+    public static string TypeOf(string key) => All.FirstOrDefault(one => one.Keys.Contains(key))?.Type
+        ?? (key.EndsWith(":hash", StringComparison.Ordinal) ? "hash" : "string");
 
     public bool HasKeysOn(ServerProcess server) => Keys.Any(key => server.Data.Keys.TryGet(key, out _));
 }

@@ -203,7 +203,7 @@ public sealed class ServerProcess
         EndWith(new ServerEnd(134, "Error", FatalValues.LastWords));
     }
 
-    internal void DieOfFork()
+    internal void ExhaustMemory()
     {
         World.KilledForMemory.Add(this);
         KillForMemory();

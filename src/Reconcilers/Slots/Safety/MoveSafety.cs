@@ -1,0 +1,80 @@
+using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+using Slotwise.Redis.SlotMoves;
+
+namespace Slotwise.Reconcilers.Slots;
+
+/// <summary>What keeps the keys safe in a move between two masters, whether it is new or resumed.</summary>
+public sealed record MoveSafety
+{
+    /// <summary>
+    /// How long a move waits for a replica whose pod is unready. It then continues without it, as an open slot must not
+    /// stay open for as long as a node is down.
+    /// </summary>
+    static readonly TimeSpan ReplicaPatience = TimeSpan.FromMinutes(5);
+
+    public static MoveSafety None => new();
+
+    public long? SourceLimit { get; init; }
+
+    public long? TargetLimit { get; init; }
+
+    /// <summary>The target's replicas that are in sync, with their memory limits.</summary>
+    public IReadOnlyList<(MemberReference Server, long? Limit)> TargetReplicas { get; init; } = [];
+
+    public UnreplicatedKeys Unreplicated { get; init; } = new();
+
+    public KeyLimit? KeyLimit { get; init; }
+
+    /// <summary>Where to record a large key that the move finds, so that the next plan knows of it.</summary>
+    public LargeKeyTracker? LargeKeys { get; init; }
+
+    public static MoveSafety Of(ClusterView view, Member source, Member target) => new()
+    {
+        SourceLimit = ForkHeadroom.LimitOf(source.Pod),
+        TargetLimit = ForkHeadroom.LimitOf(target.Pod),
+        TargetReplicas =
+        [
+            .. from replica in ReplicasOf(view, target) select (replica.MemberRef, ForkHeadroom.LimitOf(replica.Pod)),
+        ],
+        Unreplicated = UnreplicatedMoves.Of(view).Between(source.Shard, target.Shard),
+        KeyLimit = MoveKills.FindKeyLimit(view, source, target),
+        LargeKeys = view.Observation.Usage.LargeKeys.Tracker,
+    };
+
+    /// <summary>
+    /// Returns why no key may move between these masters now; null if keys may move. The target's replicas must be
+    /// there to receive the keys. The source needs its replicas too, as it may be the last copy after a failover that
+    /// the move has caused.
+    /// </summary>
+    public static RuleResult? FindHold(ClusterView view, Member source, Member target) =>
+        MoveKills.FindHold(view, source, target)
+        ?? ((FindAbsentReplica(view, target) ?? FindAbsentReplica(view, source)) is { } pod
+            ? RuleResult.Of(new Wait(
+                "Moving",
+                $"no key moves from {source} to {target} until {pod.Name} is a replica in sync, or has been unready "
+                + $"for {ReplicaPatience.TotalMinutes:0} minutes",
+                view.GossipInterval)
+            { IsLocal = true })
+            : null);
+
+    /// <summary>Returns the replicas of a master that are in sync, and stay.</summary>
+    public static IEnumerable<Member> ReplicasOf(ClusterView view, Member master) =>
+        view.ReplicasOf(master.Id).Where(replica => replica.Server.IsInSync && !replica.Pod.IsTerminating);
+
+    /// <summary>
+    /// Returns a pod that should be in sync with this master soon, but is not. A second master of the shard is exempt,
+    /// as it can become a replica only after its slots and keys have moved.
+    /// </summary>
+    static PodObservation? FindAbsentReplica(ClusterView view, Member master) => (
+        from pod in view.Observation.PodsOf(master.Shard)
+        where view.LeaderOf(master.Shard) == master && pod.Name != master.Pod.Name
+        where pod is { IsTerminating: false, StartProblem: null } && pod.Ordinal < view.Spec.ServersPerShard
+        where !(view.Observation.At - pod.UnreadySince > ReplicaPatience)
+        let member = view.MembersOf(master.Shard).FirstOrDefault(one => one.Pod.Name == pod.Name)
+        where member is null
+            || !(ServerHealth.IsInSyncWithItsShard(view, member)
+                || member.Server is { IsMaster: true } and ({ HoldsKeys: true } or { Slots.IsEmpty: false }))
+        select pod).FirstOrDefault();
+}
