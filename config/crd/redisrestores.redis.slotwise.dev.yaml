@@ -547,7 +547,7 @@ spec:
                   type: string
                 x-kubernetes-list-type: atomic
               added:
-                description: The number of keys that were missing from the cluster during the Checking state.
+                description: The number of keys that were missing from the cluster during the Checking state. After a restore in Missing mode, the number that it has added.
                 type: integer
                 format: int64
               changed:
@@ -559,7 +559,7 @@ spec:
                 type: integer
                 format: int64
               kept:
-                description: The number of the source's keys that needed no change during the Checking state.
+                description: The number of the source's keys that needed no change during the Checking state. After a restore in Missing mode, the number that it has left as they were.
                 type: integer
                 format: int64
               approval:

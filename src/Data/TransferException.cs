@@ -67,4 +67,5 @@ public enum Failure
     SourceNotClosed,
     ClusterIncomplete,
     NoScratchSpace,
+    RecoveryNeedsApproval,
 }

@@ -31,14 +31,18 @@ public sealed class RedisRestoreController(
         }
 
         var now = time.GetUtcNow();
-        var runFinder = cluster is not null && requests.Count > 0
-            && ClusterObservation.FindCredentials(cluster, caches.Read(key)) is { } secret
-                ? new RestoreRunFinder(cluster, secret, seen, now)
-                : null;
+        var secret = cluster is not null && requests.Count > 0
+            ? ClusterObservation.FindCredentials(cluster, caches.Read(key))
+            : null;
+        var runFinder = secret is null ? null : new RestoreRunFinder(cluster!, secret, seen, now);
+        var backup = BackupAfterRestore.Find(key.Name, WriteRecord.Read(secret), seen);
+        var isSettled = true;
         foreach (var request in requests)
         {
             var run = RestoreRun.FinishedRunOf(request.Resource) ?? runFinder?.Find(request);
-            var status = RestoreStatus.Of(request, run, cluster, now);
+            var status = RestoreStatus.Of(request, run, cluster, backup, now);
+            isSettled &= !request.IsUnfinished
+                && (RestoreStatus.IsFinal(status.State) || request.Resource.Metadata.DeletionTimestamp is not null);
             try
             {
                 if (request.IsUnfinished && run is { Stage: RestoreStage.Ended })
@@ -46,7 +50,7 @@ public sealed class RedisRestoreController(
                     var annotation = RestoreRun.Annotation.To(run);
                     await ObjectReference.Of(request.Resource)
                         .AnnotateAsync<RedisRestore>(api, annotation, cancellationToken);
-                    RecordEvent(cluster!, run, status);
+                    RecordEvent(cluster!, run, RestoreStatus.Of(request, run, cluster, backup: null, now));
                 }
 
                 await ReportAsync(request.Resource, status, cancellationToken);
@@ -57,7 +61,7 @@ public sealed class RedisRestoreController(
             }
         }
 
-        return new ReconcileResult(requests.Any(request => request.IsUnfinished) ? PollInterval : null);
+        return new ReconcileResult(isSettled ? null : PollInterval);
     }
 
     static string ToJson(RedisRestoreStatus? status) =>

@@ -203,6 +203,7 @@ public static class Rules
     [
         FinishRestoreWithInvalidSpec.Plan,
         RestoreInPlace.Plan,
+        SaveRestoredKeys.Plan,
         MarkCatchUp.Await,
         RewriteAofs.Plan,
     ];
@@ -261,6 +262,7 @@ public static class Rules
         (view, _) => RestoreCluster.AnnotateClaims(view),
         (view, plan) => RestoreCluster.Plan(view, isSettled: plan.Build() is { Steps: [], Waits: [] }),
         (view, _) => RestoreInPlace.Plan(view),
+        (view, _) => SaveRestoredKeys.Plan(view),
         (view, _) => ServeJobs.Plan(view),
         (view, _) => MarkCatchUp.Await(view),
         (view, _) => EnsureFollower.Plan(view),

@@ -55,6 +55,10 @@ sealed class ConnectedCluster(IPlatform platform) : IAsyncDisposable, IDisposabl
     public Task AssertUnchangedAsync(CancellationToken token) =>
         Task.WhenAll(Shards.Select(shard => shard.AssertUnchangedAsync(token)));
 
+    public async Task<long> CountKeysAsync(CancellationToken token) =>
+        (await Task.WhenAll(Masters.Select(master => master.QueryAsync(ServerCommands.Info("keyspace"), token))))
+        .Sum(info => info.KeyCount);
+
     /// <summary>
     /// Pings until the work completes, because proxies and the timeout directive close idle connections.
     /// </summary>

@@ -29,6 +29,13 @@ public static class RedisClusterAnnotations
     public static readonly Annotation<string> AcceptHalfRestore =
         new("slotwise.dev/accept-half-restore", StoredOn.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
 
+    /// <summary>
+    /// Lets <c>spec.restoreFrom</c> drop what the lost cluster had. The value is the code in the message of the reason
+    /// RecoveryNeedsApproval.
+    /// </summary>
+    public static readonly Annotation<string> ApproveRecovery =
+        new("slotwise.dev/approve-recovery", StoredOn.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
+
     /// <summary>The comma-separated IDs of backups kept from before a loss of keys that may now be deleted.</summary>
     public static readonly Annotation<IReadOnlyList<string>> ReleaseBackups = new(
         "slotwise.dev/release-backups",

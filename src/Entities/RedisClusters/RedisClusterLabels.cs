@@ -43,6 +43,9 @@ public static class RedisClusterLabels
     /// <summary>On each RedisBackup that a schedule has made: the cluster's name.</summary>
     public const string Scheduled = "slotwise.dev/scheduled";
 
+    /// <summary>On the RedisBackup that follows a restore in the mode Exact: the cluster's name.</summary>
+    public const string AfterRestore = "slotwise.dev/after-restore";
+
     /// <summary>Recommended label; always <see cref="NameValue"/>.</summary>
     public const string Name = "app.kubernetes.io/name";
 

@@ -162,7 +162,10 @@ public sealed record RedisRestoreStatus
     [AtomicList]
     public IReadOnlyList<string>? Except { get; init; }
 
-    /// <summary>The number of keys that were missing from the cluster during the Checking state.</summary>
+    /// <summary>
+    /// The number of keys that were missing from the cluster during the Checking state. After a restore in Missing
+    /// mode, the number that it has added.
+    /// </summary>
     public long? Added { get; init; }
 
     /// <summary>
@@ -177,7 +180,10 @@ public sealed record RedisRestoreStatus
     /// </summary>
     public long? Deleted { get; init; }
 
-    /// <summary>The number of the source's keys that needed no change during the Checking state.</summary>
+    /// <summary>
+    /// The number of the source's keys that needed no change during the Checking state. After a restore in Missing
+    /// mode, the number that it has left as they were.
+    /// </summary>
     public long? Kept { get; init; }
 
     /// <summary>

@@ -12,7 +12,9 @@ public static class BackupJob
     {
         var spec = cluster.Spec.Backup!;
         var exempt = ExemptionsOf(cluster, seen.Backups, seen.KeysLostAt);
-        var keep = seen.MayBeRestoredFrom ? null : spec.Keep;
+
+        // The backup after a restore deletes nothing: the user may need the restore's source again, for more keys.
+        var keep = seen.MayBeRestoredFrom || BackupAfterRestore.IsOne(backup) ? null : spec.Keep;
         var task = new JobTask(cluster.Metadata.NamespaceProperty!, cluster.Metadata.Name!, spec.Store)
         {
             ClusterCreatedAt = cluster.Metadata.CreationTimestamp!.Value,

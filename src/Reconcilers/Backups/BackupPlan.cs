@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Backups;
 /// <summary>Plans one reconcile of a cluster's backups. Backups run one at a time, oldest first.</summary>
 public sealed class BackupPlan
 {
-    /// <summary>How many completed scheduled RedisBackups are kept. The store is the actual catalogue.</summary>
+    /// <summary>How many completed automatic RedisBackups are kept. The store is the actual catalogue.</summary>
     const int MaxCompleted = 30;
     const int MaxFailed = 3;
 
@@ -91,6 +91,22 @@ public sealed class BackupPlan
         return MayRead(restore.Metadata, restore.Spec.From.Store, isStalled, source, now);
     }
 
+    /// <summary>
+    /// Returns the step that creates an automatic RedisBackup. It has no owner reference, because a backup is needed
+    /// most after its cluster is deleted.
+    /// </summary>
+    /// <param name="label">The label that says why the backup is made.</param>
+    internal static CreateOnce<RedisBackup> Create(RedisCluster cluster, string name, string label)
+    {
+        var metadata = new V1ObjectMeta
+        {
+            Name = name,
+            NamespaceProperty = cluster.Metadata.NamespaceProperty,
+            Labels = new SortedDictionary<string, string> { [label] = cluster.Metadata.Name! },
+        }.WithCommon(cluster.Spec);
+        return new(new() { Metadata = metadata, Spec = new() { Cluster = cluster.Metadata.Name! } });
+    }
+
     static bool MayRead(V1ObjectMeta reader, BackupStore? read, bool isStalled, RedisCluster source, DateTimeOffset now)
     {
         var isNeighbour = reader.NamespaceProperty == source.Metadata.NamespaceProperty;
@@ -107,18 +123,16 @@ public sealed class BackupPlan
             && (isNeighbour || (own.Volume is null && !isStalled));
 
         static bool IsInside(BackupStore inner, BackupStore outer) =>
-            FolderOf(inner).StartsWith(FolderOf(outer), StringComparison.Ordinal);
-
-        // A backup store's bucket and prefix: different endpoints, credentials and namespaces may reach the same files.
-        static string FolderOf(BackupStore store) =>
-            $"{store.S3?.Bucket ?? store.Azure?.Container ?? store.Volume?.ClaimName}/{store.Prefix?.Trim('/')}";
+            StoreFingerprint.FolderOf(inner).StartsWith(StoreFingerprint.FolderOf(outer), StringComparison.Ordinal);
     }
 
     static V1Condition? ConditionOf(RedisCluster? cluster, string type) =>
         cluster?.Status?.Conditions.FirstOrDefault(condition => condition.Type == type);
 
-    static bool IsScheduled(RedisBackup backup) =>
-        backup.Metadata.Labels?.ContainsKey(RedisClusterLabels.Scheduled) == true;
+    /// <summary>Whether the operator has created the RedisBackup: on schedule, or after a restore.</summary>
+    static bool IsAutomatic(RedisBackup backup) =>
+        backup.Metadata.Labels?.ContainsKey(RedisClusterLabels.Scheduled) == true
+        || BackupAfterRestore.IsOne(backup);
 
     /// <summary>
     /// Plans recording a backup Job's result on the RedisBackup, and deleting the Job. A finished Job is deleted only
@@ -200,7 +214,7 @@ public sealed class BackupPlan
     void Schedule(RedisCluster cluster, DateTimeOffset since)
     {
         var times = from one in _backups
-                    where IsScheduled(one.Resource)
+                    where IsAutomatic(one.Resource)
                     let stored = one.Report?.Backup
                     select stored?.TakenAt.AddSeconds(stored.Seconds) ?? one.Resource.Metadata.CreationTimestamp!.Value;
         var (name, last) = (cluster.Metadata.Name!, times.Append(since).Max());
@@ -215,14 +229,7 @@ public sealed class BackupPlan
         RequeueAfter = due is null ? null : TimeSpan.FromSeconds(Math.Clamp((due.Value - _now).TotalSeconds, 1, 600));
         if (due <= _now)
         {
-            // No owner reference, because a backup is needed most after its cluster is deleted.
-            var metadata = new V1ObjectMeta
-            {
-                Name = NameAt(due.Value),
-                NamespaceProperty = cluster.Metadata.NamespaceProperty,
-                Labels = new SortedDictionary<string, string> { [RedisClusterLabels.Scheduled] = name },
-            }.WithCommon(cluster.Spec);
-            Steps.Add(new CreateOnce<RedisBackup>(new() { Metadata = metadata, Spec = new() { Cluster = name } }));
+            Steps.Add(Create(cluster, NameAt(due.Value), RedisClusterLabels.Scheduled));
         }
 
         string NameAt(DateTimeOffset time) => $"{name}-{time:yyyyMMdd-HHmm}";
@@ -233,17 +240,17 @@ public sealed class BackupPlan
         // Only a later RedisBackup's result shows that retention deleted a backup's files, and that resource will be
         // deleted too. So first record the expiry in an annotation on each expired RedisBackup that a user created.
         var expired = _backups.FindAll(one => one.Report?.Backup is { } stored && HasExpired(stored));
-        Steps.AddRange(expired.Where(one => !IsScheduled(one.Resource)).Select(one => new RecordBackupResult(
+        Steps.AddRange(expired.Where(one => !IsAutomatic(one.Resource)).Select(one => new RecordBackupResult(
             ObjectReference.Of(one.Resource),
             new JobReport(JobReport.Expired, "spec.backup.keep has deleted the files"))));
-        var finished = _backups.FindAll(one => IsScheduled(one.Resource) && one.Report is not null);
+        var finished = _backups.FindAll(one => IsAutomatic(one.Resource) && one.Report is not null);
         var held = (_seen.LastKept?.Held ?? []).Select(backup => backup.Id).ToList();
         var unprotected = finished.Where(one =>
             one is (Resource: { Spec.Pinned: not true }, Report: { Backup.Id: var id }) && !held.Contains(id));
         var oldFailed = finished.Where(one => one.Report!.Backup is null).SkipLast(MaxFailed);
         var oldCompleted = unprotected.SkipLast(MaxCompleted);
 
-        // Keep the newest scheduled RedisBackup even if it expired: the next run's time is computed from it.
+        // Keep the newest automatic RedisBackup even if it expired: the next run's time is computed from it.
         var oldExpired = finished.SkipLast(1).Intersect(expired);
         var old = oldFailed.Union(oldCompleted).Union(oldExpired).Select(one => ObjectReference.Of(one.Resource));
         Steps.AddRange(old.Select(one => new DeleteObject<RedisBackup>(one.Namespace, one.Name, one.Uid)));

@@ -59,8 +59,10 @@ public static class RestoreCluster
         }
 
         var key = view.Observation.Key;
-        var task = new JobTask(key.Namespace, key.Name, source.Store ?? backup!.Backup!.Store)
+        var store = source.Store ?? backup!.Backup!.Store;
+        var task = new JobTask(key.Namespace, key.Name, store)
         {
+            Recovery = FindRecovery(view, store),
             Source = JobSource.Of(source, backup?.Backup),
             HasLoader = source.Time is not null,
             AllowsEviction = view.AllowsEviction,
@@ -96,6 +98,13 @@ public static class RestoreCluster
                 + (marker.SecondsLeft > 0 ? $", {marker.SecondsLeft} s left" : "")
             : null;
 
+    /// <summary>Returns null for a copy, whose backups do not continue those in the source's store.</summary>
+    static RecoveryTask? FindRecovery(ClusterView view, BackupStore source) =>
+        view is { Spec.Backup.Store: var own, Observation.Cluster: var cluster }
+        && StoreFingerprint.FolderOf(own) == StoreFingerprint.FolderOf(source)
+            ? new(cluster.Metadata.Uid!, RedisClusterAnnotations.ApproveRecovery.Read(cluster))
+            : null;
+
     /// <summary>
     /// Makes a restore wait until the RedisBackup that it names is complete. A RedisBackup that was reapplied from Git
     /// has lost its result, so it takes a new backup.
@@ -116,7 +125,8 @@ public static class RestoreCluster
     static RuleResult EnsureJob(ClusterView view, JobTask task, JobSettings settings, bool isSettled)
     {
         var (seen, runs) = (view.Observation, RestoreState.Of(view).Runs);
-        var inputs = $"{seen.Cluster.Metadata.Generation} {task.AllowsEviction} {task.Source!.Id} {settings.Image}";
+        var inputs = $"{seen.Cluster.Metadata.Generation} {task.AllowsEviction} {task.Source!.Id} {settings.Image}"
+            + (task.Recovery?.Approval is { } approval ? $" {approval}" : "");
         if (runs is not [var run, ..])
         {
             var secret = JobSecret.Find(seen.Key.Name, seen.Objects.Secrets);

@@ -11,8 +11,13 @@ public static class RestoreStatus
 
     /// <summary>Builds the status of a RedisRestore.</summary>
     /// <param name="run">The state of the restore; null before it has begun.</param>
+    /// <param name="backup">The backup that the cluster still needs after its last restore; null if none.</param>
     public static RedisRestoreStatus Of(
-        RequestedRestore request, RestoreRun? run, RedisCluster? cluster, DateTimeOffset now)
+        RequestedRestore request,
+        RestoreRun? run,
+        RedisCluster? cluster,
+        BackupAfterRestore? backup,
+        DateTimeOffset now)
     {
         var restore = request.Resource;
         var needsApproval = run is { Stage: RestoreStage.AwaitingApproval } && !run.IsApprovedBy(restore);
@@ -22,6 +27,8 @@ public static class RestoreStatus
             {
                 StallReason = now - restore.Metadata.CreationTimestamp > StartTimeout ? "Pending" : null,
             },
+            { Stage: RestoreStage.Ended } when backup is { IsComplete: false } && backup.Run == run.Id =>
+                SummarizeUnsaved(restore, run, backup, now),
             { Stage: RestoreStage.Ended } => SummarizeFinished(restore, run),
             _ when needsApproval => new Summary(
                 "AwaitingApproval",
@@ -32,7 +39,7 @@ public static class RestoreStatus
         };
         List<V1Condition> conditions = [ToV1Condition(Conditions.Ready, verdict.State == JobReport.Completed)];
         conditions.AddRange(verdict.StallReason is null ? [] : [ToV1Condition(Conditions.Stalled, true)]);
-        conditions.AddRange(run?.Stage == RestoreStage.Ended ? [] : [ToV1Condition(Conditions.Reconciling, true)]);
+        conditions.AddRange(IsFinal(verdict.State) ? [] : [ToV1Condition(Conditions.Reconciling, true)]);
         return new RedisRestoreStatus
         {
             ObservedGeneration = restore.Metadata.Generation,
@@ -60,6 +67,8 @@ public static class RestoreStatus
         };
     }
 
+    public static bool IsFinal(string? state) => state is JobReport.Completed or Failed;
+
     static string DescribeWait(RequestedRestore request, RedisCluster? cluster) =>
         cluster is null ? $"spec.cluster: there is no RedisCluster {request.Spec.Cluster} in this namespace"
         : request.AwaitsBackup ? $"RedisBackup {request.Spec.From.Backup} is not complete yet"
@@ -83,6 +92,25 @@ public static class RestoreStatus
         return new(run.Stage == RestoreStage.Checking ? "Checking" : "Running", message)
         {
             StallReason = stall?.Reason,
+        };
+    }
+
+    /// <summary>
+    /// Builds the status of a restore whose result is in no backup yet. It is not complete while a recovery would undo
+    /// it. But clients already use the restored keys, so a backup that fails or takes long only adds a warning.
+    /// </summary>
+    static Summary SummarizeUnsaved(RedisRestore restore, RestoreRun run, BackupAfterRestore backup, DateTimeOffset now)
+    {
+        if (!backup.HasFailed && now - run.Since < BackupAfterRestore.AttemptTime)
+        {
+            return new("Running", $"clients have access again, and RedisBackup {backup.Name} saves the restored keys");
+        }
+
+        var state = backup.HasFailed ? $"has failed ({backup.Report!.Message}), and is retried" : "is not complete";
+        var finished = SummarizeFinished(restore, run);
+        return finished with
+        {
+            Message = $"no backup has the restored keys yet, as RedisBackup {backup.Name} {state}. {finished.Message}",
         };
     }
 

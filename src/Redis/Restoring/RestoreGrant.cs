@@ -12,21 +12,35 @@ public sealed record RestoreGrant(string Run, RestoreStage Stage, string Source)
     public const string User = "slotwise-inplace";
 
     const string Start = "(~slotwise-stage";
+    const string KeptStart = "(~slotwise-kept";
 
     public static RedisCommand<RestoreGrant?> Read { get; } =
         new(reply => Find(Replies.Texts(reply)), "ACL", "LIST");
 
-    public string Selector => $"{Start}:{Run}:{Stage}:{Source})";
+    /// <summary>
+    /// While a restore in the mode Missing writes: how many of the source's keys its check found in the cluster. A Job
+    /// that resumes cannot count those again, as it also finds the keys that it has added.
+    /// </summary>
+    public long? Kept { get; init; }
+
+    public string Selector => $"{Start}:{Run}:{Stage}:{Source}){(Kept is null ? "" : $" {KeptStart}:{Kept})")}";
 
     /// <summary>
     /// Reads the stage that the restore Job may run from its ACL user's selector; null if there is none.
     /// </summary>
     /// <param name="users">The lines of ACL LIST.</param>
-    public static RestoreGrant? Find(IEnumerable<string> users) => users
-        .Where(line => line.StartsWith($"user {User} ", StringComparison.Ordinal))
-        .SelectMany(line => line.Split(' '))
-        .Select(Parse)
-        .FirstOrDefault(grant => grant is not null);
+    public static RestoreGrant? Find(IEnumerable<string> users)
+    {
+        var words = users.Where(line => line.StartsWith($"user {User} ", StringComparison.Ordinal))
+            .SelectMany(line => line.Split(' '))
+            .ToList();
+        return words.Select(Parse).FirstOrDefault(one => one is not null) is { } grant
+            ? grant with { Kept = words.Max(ParseKept) }
+            : null;
+    }
+
+    static long? ParseKept(string word) =>
+        word.TrimEnd(')').Split(':') is [KeptStart, var text] && long.TryParse(text, out var kept) ? kept : null;
 
     static RestoreGrant? Parse(string word) =>
         word.TrimEnd(')').Split(':', 4) is [Start, var run, var name, var source]

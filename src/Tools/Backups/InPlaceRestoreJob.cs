@@ -47,7 +47,10 @@ static class InPlaceRestoreJob
         {
             var result =
                 await TransferView.ShowAsync(restore.Progress, () => restore.RunAsync(TransferView.Describe, token));
-            return new(JobReport.Restored, TransferOptions.Describe(result, "restored"));
+            return new(JobReport.Restored, TransferOptions.Describe(result, "restored"))
+            {
+                Counts = inPlace.IsExact ? null : new(result.Written, result.Kept),
+            };
         }
         catch (TransferException error)
         {

@@ -163,6 +163,7 @@ static class JobCommand
         var restore = new Restore(import, SourceOf(task, store))
         {
             MayStartEmptyAs = source.StartEmptyIfNoBackup == true ? task.Cluster : null,
+            Guard = task.Recovery is var (uid, approval) ? new(task.Namespace, task.Cluster, uid, approval) : null,
         };
 
         var result = await TransferView.ShowAsync(import.Progress, () => restore.RunAsync(token));

@@ -124,8 +124,8 @@ public sealed class ImportTests : IDisposable
         await TestStore.FailsAsync(Failure.SourceChanged, later.Id, _store.RestoreAsync(target, later.Id));
         var other = await _store.NewBackup(source, TestStore.Owner with { Name = "other" }).RunAsync(default);
         await TestStore.FailsAsync(Failure.SourceChanged, other.Id, _store.RestoreAsync(target, of: "other"));
-        await _store.RestoreAsync(target);
-        Assert.Equal(1000, await target.CountAsync());
+        var resumed = await _store.RestoreAsync(target);
+        Assert.Equal((1000, 1000, 0), (await target.CountAsync(), resumed!.Written, resumed.Kept));
 
         await target.RunAsync("DEL", "key:1");
         Assert.Null(await _store.RestoreAsync(target));

@@ -139,6 +139,10 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
         await cluster.WriteKeysAsync(140);
         await AwaitSecondAsync();
         await cluster.DeleteAsync();
+        await cluster.ApplyAsync(1, 0, Archived, $"restoreFrom: {{store: {Claim}, id: {id}}}");
+        await cluster.WaitForConditionAsync("Stalled", "RecoveryNeedsApproval");
+        var question = (await cluster.ConditionsAsync())["Stalled"].Message;
+        await TypeAsync(Find(@"run (kubectl annotate .*=yes-\w+)", question));
         await RecoverAsync($"id: {id}", keys: 120);
         await cluster.WaitForConditionAsync("SpecWarning", "NewerHistory", "a later cluster");
         var warning = (await cluster.ConditionsAsync())["SpecWarning"].Message;
@@ -162,6 +166,53 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
             var message = (await cluster.ConditionsAsync())["SpecWarning"].Message;
             await TypeAsync(Find("run (kubectl .*?), and", message));
             return Find(pattern, message);
+        }
+    }
+
+    [Fact]
+    public async Task A_recovery_has_the_result_of_an_exact_restore_and_the_writes_since_an_earlier_recovery()
+    {
+        const string KeepsOne = $"backup: {{store: {Claim}, keep: {{last: 1}} }}";
+        var cluster = (await CreateNamespaceAsync("right-keys")).Cluster("orders");
+        await CreateClaimAsync(cluster);
+        await cluster.ApplyAsync(1, 0, KeepsOne);
+        await cluster.WaitUntilReadyAsync();
+        await SendAsync(cluster, "SET", "cart:1", "good");
+        var id = $"{(await BackUpAsync(cluster, "good"))["id"]}";
+        await SendAsync(cluster, "SET", "cart:1", "damaged");
+        await SendAsync(cluster, "SET", "order:1", "new");
+        await TypeAsync($"slotwise restore orders -n {cluster.Namespace} --id {id} --keys 'cart:*' --mode Exact --yes");
+
+        await RecreateAsync("id: latest");
+        await AssertValuesAsync("good new");
+
+        // The backup after the restore has not pushed out its source.
+        await RecreateAsync($"id: {id}");
+        await cluster.WaitForConditionAsync("Restored", "Restored");
+        await cluster.WaitUntilReadyAsync();
+        await SendAsync(cluster, "SET", "order:1", "later");
+        await BackUpAsync(cluster, "later");
+        await RecreateAsync($"id: {id}");
+        await cluster.WaitForConditionAsync("Stalled", "RecoveryNeedsApproval");
+        var remedy = Find("a store and (time: latest)", (await cluster.ConditionsAsync())["Stalled"].Message);
+        await ApplyAsync(remedy);
+        await AssertValuesAsync("good later");
+
+        Task ApplyAsync(string source) =>
+            cluster.ApplyAsync(1, 0, KeepsOne, $"restoreFrom: {{store: {Claim}, {source}}}");
+
+        async Task RecreateAsync(string source)
+        {
+            await cluster.DeleteAsync();
+            await ApplyAsync(source);
+        }
+
+        async Task AssertValuesAsync(string values)
+        {
+            await cluster.WaitForConditionAsync("Restored", "Restored");
+            await cluster.WaitUntilReadyAsync();
+            Assert.Equal(
+                values, $"{await SendAsync(cluster, "GET", "cart:1")} {await SendAsync(cluster, "GET", "order:1")}");
         }
     }
 

@@ -1,5 +1,6 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Kubernetes.Stored;
 using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.Restores;
@@ -33,6 +34,19 @@ public sealed class ClusterJobTests
             WithJob(Closed(isHalf: true), Restore, "WrongKey", minutesAgo: 6),
             $"delete Job {Restore}",
             "refuses: WrongKey"
+        },
+        { "the recovery waits for its approval", AwaitingApproval(), "refuses: RecoveryNeedsApproval" },
+        {
+            "the recovery is approved",
+            AwaitingApproval().Observed(seen => seen with
+            {
+                Cluster = seen.Cluster with
+                {
+                    Metadata = seen.Cluster.Metadata.With(RedisClusterAnnotations.ApproveRecovery.To("yes-1")),
+                },
+            }),
+            $"delete Job {Restore}",
+            Waits
         },
         {
             "the field is removed in the middle",
@@ -83,6 +97,22 @@ public sealed class ClusterJobTests
     }
 
     [Fact]
+    public void Only_a_cluster_that_backs_up_to_its_source_s_folder_is_a_recovery()
+    {
+        Assert.True(IsRecovery(Store with { Prefix = "/", EncryptionSecret = new() { Name = "new-key" } }));
+        Assert.False(IsRecovery(Store with { Prefix = "staging" }));
+        Assert.False(IsRecovery(own: null));
+
+        static bool IsRecovery(BackupStore? own)
+        {
+            var given = Closed(isHalf: true)
+                .Wants(spec => spec with { Backup = own is null ? null : new() { Store = own } });
+            var job = RestoreCluster.Plan(given.Build(), isSettled: true).Steps.OfType<CreateOnce<V1Job>>().Single();
+            return job.Desired.Spec!.Template!.Spec!.Containers[0].Env![0].Value!.Contains("\"recovery\"");
+        }
+    }
+
+    [Fact]
     public void A_manifest_for_the_next_disaster_is_no_cause_for_a_warning()
     {
         var running = WantsRestore(Given.Cluster(2));
@@ -128,6 +158,11 @@ public sealed class ClusterJobTests
                 },
             },
         });
+
+    static Given AwaitingApproval() => WithJob(
+        Closed(isHalf: true).Wants(spec => spec with { Backup = new() { Store = Store } }),
+        Restore,
+        "RecoveryNeedsApproval");
 
     static Given WantsRestore(Given given) =>
         given.Wants(spec => spec with { RestoreFrom = new() { Store = Store, Id = "latest" } });

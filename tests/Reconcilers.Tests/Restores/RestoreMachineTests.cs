@@ -101,6 +101,18 @@ public sealed class RestoreMachineTests
         Assert.Equal(expected, string.Join(' ', words.OfType<string>()));
     }
 
+    [Fact]
+    public void Missing_gives_its_Job_the_count_of_the_check_and_takes_the_counts_of_the_result()
+    {
+        var run = Missing with { Stage = RestoreStage.Writing, Preview = new("backup", Added: 7, 0, 0, Kept: 3) };
+        var report = new JobReport(JobReport.Restored, "") { Counts = new(Added: 6, Kept: 4) };
+
+        var next = RestoreMachine.Standard.Next(new() { Restore = run }, Counted with { JobReport = report });
+
+        Assert.Equal(3, RestoreGrant.Find([$"user {RestoreGrant.User} on{run.JobRules}"])!.Kept);
+        Assert.Equal(new("backup", Added: 6, 0, 0, Kept: 4), next.Restore!.Preview);
+    }
+
     static WriteRecord At(RestoreStage stage, bool isExact = false) =>
         new() { Restore = Missing with { Stage = stage, IsExact = isExact } };
 

@@ -1,3 +1,5 @@
+using Slotwise.Data.Catalogue;
+
 namespace Slotwise.Data.Restores.Choosing;
 
 /// <summary>
@@ -27,7 +29,8 @@ static class RestoreAdvice
     /// </summary>
     public static string? DescribeChosen(RestorePoint chosen, Timeline timeline, StoreContents store)
     {
-        if (timeline.FindPinned(chosen) is not { } pinned || timeline.IsUndone(pinned.TakenAt) || WasRolledBack())
+        if (timeline.FindPinned(chosen) is not { } pinned || timeline.IsUndone(pinned.TakenAt)
+            || WasRolledBack(pinned, timeline))
         {
             return null;
         }
@@ -48,9 +51,23 @@ static class RestoreAdvice
             backup.BeforeRestore is null && backup.TakenAt < pinned.TakenAt && !timeline.IsUndone(backup.TakenAt));
         return $"{newest}. The store has no record that this restore changed a key: to go further back, name an "
             + (earlier is null ? "id or a time" : $"id or a time, such as {earlier.Id}");
-
-        // The user has since gone back to the backup made just before that restore, so they no longer want its effect.
-        bool WasRolledBack() =>
-            timeline.IsUndone(pinned.TakenAt.AddTicks(1)) || pinned.ReplacedBy?.WrittenAt >= pinned.TakenAt;
     }
+
+    /// <summary>
+    /// Returns the pinned backup of a restore that the chosen data would undo, as the store has nothing from after that
+    /// restore. Otherwise null. A restore of all keys from the cluster's own past needs no later data, because
+    /// <c>latest</c> takes its source again.
+    /// </summary>
+    public static Manifest? FindLostRestore(RestorePoint chosen, Timeline timeline, StoreContents store) =>
+        store.Manifests.LastOrDefault(pinned => !WasRolledBack(pinned, timeline) && pinned.ReplacedBy switch
+        {
+            { Choice: not null } => pinned == timeline.FindPinned(chosen) && !timeline.IsUndone(pinned.TakenAt),
+            { WrittenAt: null } => chosen.WrittenAt < pinned.TakenAt,
+            _ => false,
+        });
+
+    /// <summary>Whether the user has since gone back to before a restore, and no longer wants its effect.</summary>
+    static bool WasRolledBack(Manifest pinned, Timeline timeline) =>
+        timeline.IsUndone(timeline.FindLastUnchanged(pinned).AddTicks(1))
+        || pinned.ReplacedBy?.WrittenAt >= pinned.TakenAt;
 }

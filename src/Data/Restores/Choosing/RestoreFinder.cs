@@ -43,7 +43,11 @@ public sealed class RestoreFinder(IStore store, CancellationToken token)
         var request = new LatestRequest { Cluster = found.Point!.Owner.Name };
         try
         {
-            return found.With(RestoreChoice.Review(found.Point, request, Read(request)));
+            // An outage must not hide the writes of a later cluster, which decide whether a recovery needs approval.
+            var contents = Read(request);
+            return contents.HistoryError is { IsTransient: true } outage
+                ? throw outage
+                : found.With(RestoreChoice.Review(found.Point, request, contents));
         }
         catch (TransferException error) when (error.Reason == Failure.StoreRefused)
         {

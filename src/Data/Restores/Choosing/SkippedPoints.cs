@@ -15,6 +15,9 @@ public sealed record SkippedPoints(string? WithMoreKeys, string? Newer, string? 
     /// <summary>A warning that the chosen data is from just before an earlier restore, so lacks its changes.</summary>
     public string? MissedRestore { get; private init; }
 
+    /// <summary>The pinned backup of a restore in the mode Exact that the chosen data would undo, or null.</summary>
+    public Manifest? LostRestore { get; private init; }
+
     /// <summary>Whether the newer point that was skipped is a backup, and not from the continuous archive.</summary>
     public bool IsNewerABackup { get; private init; }
 
@@ -53,6 +56,7 @@ public sealed record SkippedPoints(string? WithMoreKeys, string? Newer, string? 
             missed[true].LastOrDefault() is { } undone ? RestoreAdvice.DescribeSkipped(undone, timeline) : null)
         {
             MissedRestore = RestoreAdvice.DescribeChosen(chosen, timeline, store),
+            LostRestore = RestoreAdvice.FindLostRestore(chosen, timeline, store),
             IsNewerABackup = missed[false].LastOrDefault() is { IsSecond: false },
             SuggestedId = (larger.FirstOrDefault() ?? missed[false].LastOrDefault())?.Id,
             Successor = SuccessorWrites.Find(chosen, others, timeline),

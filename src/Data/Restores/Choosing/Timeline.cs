@@ -85,6 +85,16 @@ sealed class Timeline
         return [.. known.Concat(seconds).Select(WithOrigin)];
     }
 
+    /// <summary>
+    /// Returns the last time at which the cluster still had the data of a pre-restore backup. Writes are blocked before
+    /// that backup, so later archived seconds can have the same data.
+    /// </summary>
+    public DateTimeOffset FindLastUnchanged(Manifest pinned)
+    {
+        var same = _known.Where(point => point.Writes is not null && point.Writes == pinned.Writes && point.IsSecond);
+        return same.Select(point => point.At).Append(pinned.TakenAt).Max();
+    }
+
     DateTimeOffset? FindLastSecond(ClusterHistory history, DateTimeOffset until)
     {
         var seconds =
@@ -110,16 +120,6 @@ sealed class Timeline
                 by.WrittenAt ?? justBefore,
             _ => HasUnknownOutcome(pinned) ? justBefore : null,
         };
-    }
-
-    /// <summary>
-    /// Returns the last time at which the cluster still had the data of a pre-restore backup. Writes are blocked before
-    /// that backup, so later archived seconds can have the same data.
-    /// </summary>
-    DateTimeOffset FindLastUnchanged(Manifest pinned)
-    {
-        var same = _known.Where(point => point.Writes is not null && point.Writes == pinned.Writes && point.IsSecond);
-        return same.Select(point => point.At).Append(pinned.TakenAt).Max();
     }
 
     /// <summary>

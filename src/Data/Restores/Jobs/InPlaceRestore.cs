@@ -15,6 +15,9 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
     readonly OperatorLink _link = new(servers, run, SystemPlatform.Instance);
     bool _mayWrite;
 
+    /// <summary>Whether an earlier attempt, of this pod or another, may have added keys.</summary>
+    bool _mayHaveAdded;
+
     public bool IsExact { get; init; }
 
     /// <summary>
@@ -115,22 +118,23 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
             _link.Signal = _link.Signal with { Preview = preview with { HasPredecessor = hasPredecessor } };
         }
 
-        if (await AwaitAsync(RestoreStage.BackingUp) == RestoreStage.BackingUp)
+        if (await AwaitAsync(RestoreStage.BackingUp) is { Stage: RestoreStage.BackingUp })
         {
             await Workers.RetryAsync(check.AssertFitsAsync, Progress, token);
             Progress.Begin("making the pinned backup");
             _link.Signal = _link.Signal with { UndoBackup = (await Undo!.RunAsync(token)).Id };
         }
 
-        await AwaitAsync(RestoreStage.Writing);
+        var grant = await AwaitAsync(RestoreStage.Writing);
         _mayWrite = true;
-        return await RetryAsync(() => WriteAsync(content, found.Chosen, check, token), token);
+        _mayHaveAdded = first == RestoreStage.Writing;
+        return await RetryAsync(() => WriteAsync(content, found.Chosen, check, grant, token), token);
 
-        async Task<RestoreStage> AwaitAsync(RestoreStage stage)
+        async Task<RestoreGrant> AwaitAsync(RestoreStage stage)
         {
             Progress.Begin("waiting for the operator");
             var given = await RetryAsync(() => _link.AwaitAsync(stage, onReplicas: IsExact, token), token);
-            return given.Source == content.Name ? given.Stage : throw new TransferException(
+            return given.Source == content.Name ? given : throw new TransferException(
                 Failure.SourceChanged,
                 $"{given.Source} was approved, and the source is {content.Name} now: put it back");
         }
@@ -139,7 +143,7 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
     Task<T> RetryAsync<T>(Func<Task<T>> work, CancellationToken token) => Workers.RetryAsync(work, Progress, token);
 
     async Task<ImportResult> WriteAsync(
-        CheckedSource content, ChosenSource chosen, InPlaceCheck check, CancellationToken token)
+        CheckedSource content, ChosenSource chosen, InPlaceCheck check, RestoreGrant grant, CancellationToken token)
     {
         var writer = new InPlaceWriter(_link, NewImport(), content, token);
         if (IsExact)
@@ -148,7 +152,10 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
         }
 
         await check.AssertFitsAsync();
-        return await writer.AddAsync();
+        var isRepeated = _mayHaveAdded;
+        _mayHaveAdded = true;
+        var result = await writer.AddAsync();
+        return isRepeated && grant.Kept is { } kept ? result.WithEstimate(kept, "its check") : result;
     }
 
     /// <summary>

@@ -48,17 +48,18 @@ sealed class InPlaceWriter(OperatorLink link, Import import, CheckedSource sourc
         var adding = AddAsync();
         await cluster.KeepAliveAsync(adding, token);
         var result = await adding;
-        await AssertArrivedAsync(cluster, result);
+        import.Progress.Begin("checking the result");
+        var present = await ChosenKeys.SumAsync(cluster, import.Choice, keys => keys.Count(), token);
+        AssertArrived(cluster, present, result.Kept);
+        result = result.WithoutOwnKeys(source.Files, present);
         await guard.FinishAsync();
         return warning is null ? result : result with { Warnings = [.. result.Warnings, warning] };
     }
 
-    async Task AssertArrivedAsync(ConnectedCluster cluster, ImportResult result)
+    void AssertArrived(ConnectedCluster cluster, long present, long kept)
     {
-        import.Progress.Begin("checking the result");
         var mayEvict = import.AllowsEviction || cluster.Shards.Any(shard => MemoryFit.IsNewCache(shard, source.Files));
-        var minimum = mayEvict ? 0 : source.Files.Surveys.Sum(survey => survey.PersistentKeys) - result.Kept;
-        var present = await ChosenKeys.SumAsync(cluster, import.Choice, keys => keys.Count(), token);
+        var minimum = mayEvict ? 0 : source.Files.Surveys.Sum(survey => survey.PersistentKeys) - kept;
         if (present < minimum)
         {
             throw new TransferException(

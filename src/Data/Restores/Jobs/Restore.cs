@@ -39,6 +39,9 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
     /// <summary>The new cluster's name, if it may start without data when the store has no backup; else null.</summary>
     public string? MayStartEmptyAs { get; init; }
 
+    /// <summary>Null if the new cluster does not back up to the source's store, and so is only a copy.</summary>
+    public RecoveryGuard? Guard { get; init; }
+
     public bool HasStartedEmpty { get; private set; }
 
     public bool IsExplicit => restoreFrom.Time is not null || Id is not (null or BackupCatalogue.Latest);
@@ -50,10 +53,11 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
     string? Cluster => restoreFrom.Cluster;
 
     /// <summary>
-    /// Whether the user chose an ID or time, and so deliberately discards the writes after it. That is not assumed if
-    /// an earlier recovery used the same one, as spec.restoreFrom may just be left over.
+    /// Whether the user chose an ID or time, and so deliberately discards the writes after it. If an earlier
+    /// recovery used the same one, spec.restoreFrom may just be left over, so that takes the user's approval.
     /// </summary>
-    bool DiscardsLaterWrites => IsExplicit && Chosen.Skipped.Successor is not { WasNamedBefore: true };
+    bool DiscardsLaterWrites =>
+        IsExplicit && (Chosen.Skipped.Successor is not { FollowSameSource: true } || Guard?.Approval is not null);
 
     /// <summary>
     /// Describes the restored backup or archived second, so that the new cluster can record where its data came from.
@@ -85,6 +89,12 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
         if (chosen is null)
         {
             return null;
+        }
+
+        // A cluster with keys resumes a restore that has passed this check, or is refused below for another source.
+        if (!hasKeys)
+        {
+            Guard?.Check(chosen, IsExplicit);
         }
 
         Chosen = chosen;
@@ -227,7 +237,7 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
             await Task.WhenAny(cluster.Shards[0].Master.RunAsync(now.Write, token));
         }
 
-        var result = await writing;
+        var result = (await writing).WithoutOwnKeys(files, await cluster.CountKeysAsync(token));
         foreach (var shard in cluster.Shards)
         {
             await shard.Master.RunAsync(RestoreProgressMarker.Remove, token);

@@ -15,6 +15,16 @@ sealed record CheckedFiles(ImportTarget Target, FileSurvey[] Surveys, bool FillN
 
     public long Bytes => Surveys.Sum(survey => survey.File.Stored.Size);
 
+    /// <summary>Whether the files are known to share no slot, and so no key.</summary>
+    public bool AreDisjoint
+    {
+        get
+        {
+            var slots = new HashSet<int>();
+            return Surveys.All(survey => !survey.NeedsLoader && survey.Memory.Keys.All(slots.Add));
+        }
+    }
+
     /// <summary>A checksum over all files of an import, so that a resumed restore can detect a change.</summary>
     public ulong Checksum =>
         Surveys.Aggregate(0UL, (all, one) => (all * 31) + (one.File.Provenance.Checksum ?? one.Checksum));

@@ -49,7 +49,13 @@ public sealed class Import(ServerList servers)
             found ??= await CheckAsync(files, isNewCluster: false, token);
             await using var cluster =
                 await ConnectedCluster.OpenAsync(servers, SystemPlatform.Instance, Progress, token);
-            return await WriteAsync(cluster, found, token);
+            var beforeFirstAttempt = _keysBefore;
+            var result = await WriteAsync(cluster, found, token);
+            return beforeFirstAttempt is { } before
+                ? result.WithEstimate(
+                    kept: found.Keys - (await cluster.CountKeysAsync(token) - before),
+                    "the growth of the cluster's number of keys")
+                : result;
         }
     }
 
@@ -136,11 +142,9 @@ public sealed class Import(ServerList servers)
         await Task.WhenAll(cluster.Shards.Select(shard => LoadFunctionsAsync(shard.Master, functions, token)));
 
         // Files that may share a key are written sequentially, because their order decides which value wins.
-        var slots = new HashSet<int>();
-        var areDisjoint = surveys.All(survey => !survey.NeedsLoader && survey.Memory.Keys.All(slots.Add));
         var writing = _evictions.GuardAsync(
             [.. cluster.Shards.Where(shard => !MayEvict(shard, files)).Select(shard => shard.Master)],
-            stop => Workers.RunAsync(surveys, areDisjoint ? Workers.MaxReaders : 1, Write, stop),
+            stop => Workers.RunAsync(surveys, files.AreDisjoint ? Workers.MaxReaders : 1, Write, stop),
             token);
         await cluster.KeepAliveAsync(writing, token);
         var kept = (await writing).Sum();
@@ -234,13 +238,4 @@ public sealed class Import(ServerList servers)
 
         return caughtUp.Contains(false) ? $"a replica of {shard.Master} does not have the keys yet" : null;
     }
-}
-
-/// <summary>The counts and warnings of a finished import of RDB files.</summary>
-/// <param name="Kept">Keys skipped as already present: the cluster's own, or from an earlier file or attempt.</param>
-public sealed record ImportResult(
-    long Written, long Kept, long Expired, int Functions, long Bytes, IReadOnlyList<string> Warnings)
-{
-    /// <summary>The number of unexpired keys that are in other databases or match no pattern.</summary>
-    public long LeftBehind { get; init; }
 }

@@ -37,6 +37,9 @@ public sealed record JobTask(string Namespace, string Cluster, BackupStore Store
 
     public InPlaceTask? InPlace { get; init; }
 
+    /// <summary>Set if a new cluster backs up to the store that it restores from.</summary>
+    public RecoveryTask? Recovery { get; init; }
+
     /// <summary>
     /// The settings for replaying archived writes in a point-in-time restore; null if the pod has no loader container.
     /// </summary>
@@ -55,6 +58,9 @@ public sealed record ReplayTask(string Restore, long? Memory, int? Processors, s
 
     public long? RequestedScratch { get; init; }
 }
+
+/// <summary>What the Job of <c>spec.restoreFrom</c> needs to ask for the user's approval, and to check it.</summary>
+public sealed record RecoveryTask(string ClusterUid, string? Approval);
 
 /// <summary>The extra instructions for the Job of a RedisRestore, which restores into a running cluster.</summary>
 /// <param name="Run">The ID of this execution of the RedisRestore (<see cref="RestoreRun.Id"/>).</param>
@@ -148,6 +154,9 @@ public sealed record JobReport(string Reason, string Message)
     /// <summary>The backups left after a Job deleted expired ones. Set on failure too, as that runs first.</summary>
     public KeptBackups? Kept { get; init; }
 
+    /// <summary>For a RedisRestore in the mode Missing: the counts of the message, for the status.</summary>
+    public AddedKeys? Counts { get; init; }
+
     /// <summary>A restore Job's warning that an earlier backup has many more keys than the restored one.</summary>
     [JsonPropertyName("fuller")]
     public string? LargerBackup { get; init; }
@@ -203,6 +212,9 @@ public sealed record JobReport(string Reason, string Message)
 
     public string ToJson() => JsonSerializer.Serialize(this, JobJson.Default.JobReport);
 }
+
+/// <summary>How many of a source's keys a restore has added, and how many the cluster had already.</summary>
+public sealed record AddedKeys(long Added, long Kept);
 
 /// <summary>A backup in a store, which has been verified by reading it back.</summary>
 /// <param name="Identity">Identifies the cluster; see <see cref="JobSecret.IdentityOf"/>.</param>

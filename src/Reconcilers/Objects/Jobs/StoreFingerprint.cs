@@ -6,6 +6,12 @@ namespace Slotwise.Reconcilers.Objects;
 /// </summary>
 static class StoreFingerprint
 {
+    /// <summary>
+    /// Returns a store's bucket and prefix. Different endpoints, credentials and namespaces may reach the same files.
+    /// </summary>
+    public static string FolderOf(BackupStore store) =>
+        $"{store.S3?.Bucket ?? store.Azure?.Container ?? store.Volume?.ClaimName}/{store.Prefix?.Trim('/')}";
+
     public static string TextOf(BackupStore store)
     {
         var volume = store.Volume is { } claim ? $"BackupVolume {{ ClaimName = {claim.ClaimName} }}" : "";

@@ -41,6 +41,7 @@ public sealed record RestoreRun(
     /// <summary>Counts the operator's restarts of a restore Job, so that earlier Jobs' results are ignored.</summary>
     public int Attempt { get; init; }
 
+    /// <summary>The counts of the check, until the result of a restore in the mode Missing replaces them.</summary>
     public RestorePreview? Preview { get; init; }
 
     /// <summary>
@@ -71,7 +72,12 @@ public sealed record RestoreRun(
     public bool BlocksWrites => IsExact && NeedsJob && Stage >= RestoreStage.ClosingWrites;
 
     [JsonIgnore]
-    public string JobRules => InPlacePermissions.ForStage(new(Id, Stage, Preview?.Source ?? ""), IsExact);
+    public string JobRules => InPlacePermissions.ForStage(
+        new(Id, Stage, Preview?.Source ?? "")
+        {
+            Kept = this is { Stage: RestoreStage.Writing, IsExact: false } ? Preview?.Kept : null,
+        },
+        IsExact);
 
     /// <summary>
     /// The annotation value with which the user approves this restore. The prefix keeps YAML from parsing it as a

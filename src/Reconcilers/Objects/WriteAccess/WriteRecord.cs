@@ -70,6 +70,11 @@ public sealed record WriteRecord
     [JsonPropertyName("half")]
     public PartialRestore? PartialRestore { get; init; }
 
+    /// <summary>
+    /// The ID of the last restore in the mode Exact (<see cref="RestoreRun.Id"/>), until a backup has its result.
+    /// </summary>
+    public string? UnsavedRestore { get; init; }
+
     public CatchUp? CatchUp { get; init; }
 
     [JsonPropertyName("done")]

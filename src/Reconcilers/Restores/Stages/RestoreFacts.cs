@@ -16,6 +16,9 @@ public sealed record RestoreFacts(DateTimeOffset Now, string ClusterUid)
     /// </summary>
     public bool IsJobLockedOut { get; init; }
 
+    /// <summary>Whether the backup after the last restore is complete, or the cluster has no store any more.</summary>
+    public bool NeedsNoBackup { get; init; }
+
     public bool HasServers { get; init; }
 
     /// <summary>Whether a server still has the ACL rules that block clients during the restore.</summary>

@@ -100,6 +100,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
                 && (IsReplaced(run) || !partialRestore.HasBegun) => record with { PartialRestore = null },
             (null or { Stage: Ended }, _) when facts is { IsAccepted: true, HasRestoreMarker: false } =>
                 record with { PartialRestore = null },
+            _ when record.UnsavedRestore is not null && facts.NeedsNoBackup => record with { UnsavedRestore = null },
             _ => null,
         };
 
@@ -207,8 +208,11 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
             (Trigger.ShardFellBack, _) => With(run with { Result = null, Attempt = run.Attempt + 1 }),
             (Trigger.ShardFellBackTooLate, _) =>
                 With(run with { Result = new("HalfRestored", FellBack) }),
-            (Trigger.Done, Ending) when run.Result?.Reason == JobReport.Restored =>
-                record with { CompletedRestores = (record.CompletedRestores ?? CompletedRestores.None).Add(run) },
+            (Trigger.Done, Ending) when run.Result?.Reason == JobReport.Restored => record with
+            {
+                CompletedRestores = (record.CompletedRestores ?? CompletedRestores.None).Add(run),
+                UnsavedRestore = run.IsExact ? run.Id : record.UnsavedRestore,
+            },
             _ => With(run),
         };
 
@@ -231,9 +235,12 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         var remains = !hasWritten ? ". It has changed no key"
             : result.Reason == JobReport.Restored || run.IsExact ? ""
             : ". Keys that it has added stay";
+        var counts = (run.Preview, result.Counts) is ({ } preview, var (added, kept))
+            ? preview with { Added = added, Kept = kept }
+            : run.Preview;
         return record with
         {
-            Restore = run with { Result = new(result.Reason, result.Message + remains) },
+            Restore = run with { Preview = counts, Result = new(result.Reason, result.Message + remains) },
             PartialRestore = hasWritten || record.PartialRestore is { HasBegun: true } ? record.PartialRestore : null,
         };
     }

@@ -30,6 +30,8 @@ sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecIn
                 ? marked.Any(id => view.Find(id) is { Server.Slots.IsEmpty: false })
                 : null,
             IsAccepted = IsAccepted,
+            NeedsNoBackup = view.Spec.Backup is null
+                || BackupAfterRestore.Find(_seen.Key.Name, record, _seen.Jobs) is { IsComplete: true },
             CanCheck = (next ?? observed?.Order) is not null && CanCheck,
             NextRun = next is null
                 ? null

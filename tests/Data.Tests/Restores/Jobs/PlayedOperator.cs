@@ -9,7 +9,7 @@ sealed class PlayedOperator(LocalCluster cluster, TestStore store) : IAsyncDispo
 {
     readonly string _run = $"{Guid.NewGuid():N}";
     readonly CancellationTokenSource _stop = new();
-    string _source = "";
+    RestorePreview? _preview;
 
     public RestoreSource Source { get; set; } = new(store.Store, store.Key) { Id = "latest" };
 
@@ -48,9 +48,8 @@ sealed class PlayedOperator(LocalCluster cluster, TestStore store) : IAsyncDispo
     {
         await GrantAsync(RestoreStage.Checking);
         _ = StartPod();
-        var preview = await HearAsync(signal => signal.Preview);
-        _source = preview.Source;
-        return preview;
+        _preview = await HearAsync(signal => signal.Preview);
+        return _preview;
     }
 
     public async Task BackUpAsync()
@@ -86,7 +85,8 @@ sealed class PlayedOperator(LocalCluster cluster, TestStore store) : IAsyncDispo
 
     async Task GrantAsync(RestoreStage stage)
     {
-        var rules = InPlacePermissions.Reading + InPlacePermissions.ForStage(new(_run, stage, _source), IsExact);
+        var allowed = new RestoreGrant(_run, stage, _preview?.Source ?? "") { Kept = IsExact ? null : _preview?.Kept };
+        var rules = InPlacePermissions.Reading + InPlacePermissions.ForStage(allowed, IsExact);
         var grant = ServerCommands.AclSetUser(RestoreGrant.User, $"reset on >secret {rules}".Split(' '));
         var last = cluster.Nodes[^1].Connection;
         await last.ExecuteAsync(new RedisCommand("CONFIG", "RESETSTAT"));

@@ -43,6 +43,7 @@ public sealed class InPlaceJobTests
         AssertOpen(finished: 1);
         Assert.Equal(servers, _world.Servers);
         Assert.True(RestoredKeys.AreRestored(_world.OwnerOf(RestoredKeys.Slot), mode == RestoreMode.Exact));
+        Assert.Equal(mode == RestoreMode.Exact ? 1 : 0, _jobs.AfterRestores.Count);
         Assert.Equal(mode == RestoreMode.Exact ? "before-first" : null, status.UndoBackup);
         Assert.Equal(
             mode == RestoreMode.Exact,
@@ -65,6 +66,47 @@ public sealed class InPlaceJobTests
         Await("urgent", "AwaitingApproval");
         _world.ClockError = TimeSpan.FromMinutes(61);
         Await("urgent", "NotApproved");
+        AssertOpen(finished: 1);
+    }
+
+    [Fact]
+    public void Exact_completes_with_one_backup_of_its_result_that_deletes_no_other()
+    {
+        _world.Change(spec => spec with { Backup = ToClaim with { Keep = new() { Last = 1 } } });
+        Start("first", Exact with { Keys = ["cart:*"] });
+        _world.RunUntil(() => WriteRecord.Read(Secret)!.Restore!.Stage == RestoreStage.Ended, within: 300);
+        _jobs.Course = JobCourse.NeverEnds;
+        _world.Run(15);
+        Assert.StartsWith("clients have access again", Await("first", "Running").Conditions[0].Message);
+        Assert.All(_world.Servers, server => Assert.True(server.Users!.LetClientsWrite));
+
+        _jobs.Course = JobCourse.EndsWell;
+        Await("first", "Completed");
+
+        Assert.True(Assert.Single(_jobs.AfterRestores) is { Keep: null, KeepUnpinned: null, IsPinned: false });
+        AssertOpen(finished: 1);
+        _world.Delete<RedisBackup>(Assert.Single(_world.Kubernetes.Store.List<RedisBackup>()).Metadata.Name!);
+        AssertOpen(finished: 1);
+        Assert.Empty(_world.Kubernetes.Store.List<RedisBackup>());
+    }
+
+    [Fact]
+    [Trait("Suite", "Long")]
+    public void A_failed_backup_of_the_result_is_reported_and_repeated_without_the_RedisRestore()
+    {
+        Start("first", Exact);
+        _world.RunUntil(() => WriteRecord.Read(Secret)!.Restore!.Stage == RestoreStage.Ended, within: 300);
+        _jobs.Course = JobCourse.EndsBadly;
+        Assert.Matches("^no backup has .*the store refuses", Await("first", "Completed").Conditions[0].Message);
+
+        _jobs.Course = JobCourse.EndsWell;
+        _world.Delete<RedisRestore>("first");
+        _world.Run(15);
+        Assert.Empty(_jobs.AfterRestores);
+        _world.Wait(BackupAfterRestore.AttemptTime.TotalSeconds);
+        _world.RunUntil(() => WriteRecord.Read(Secret)!.UnsavedRestore is null, within: 300);
+
+        Assert.Single(_jobs.AfterRestores);
         AssertOpen(finished: 1);
     }
 
@@ -125,6 +167,7 @@ public sealed class InPlaceJobTests
         _world.Annotate("slotwise.dev/accept-half-restore", message.Split('=')[^1]);
         Await("first", "Cancelled");
         AssertOpen(finished: 0);
+        Assert.Empty(_world.Kubernetes.Store.List<RedisBackup>());
 
         // As if a shard had come back from a dump of that time.
         _world.Writing = null;

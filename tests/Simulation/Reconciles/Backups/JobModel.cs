@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
@@ -48,8 +49,11 @@ sealed class JobModel
 
     public JobCourse Course { get; set; }
 
-    /// <summary>How many Jobs have done all their work.</summary>
+    /// <summary>How many Jobs that a user has asked for have done all their work.</summary>
     public int Finished { get; private set; }
+
+    /// <summary>The tasks of the backups that the operator has completed after a restore.</summary>
+    public List<JobTask> AfterRestores { get; } = [];
 
     /// <summary>The stage in which the Job of a RedisRestore takes its <see cref="Course"/>.</summary>
     public RestoreStage TurningPoint { get; set; } = RestoreStage.Writing;
@@ -125,7 +129,11 @@ sealed class JobModel
         }
 
         var identity = Credentials.Read(secret, JobSecret.IdentityKey)!;
-        var stored = new StoredBackup($"backup-{++Finished}", task.Store, identity, _store.Now, 1, 1, 1);
+        var isAfterRestore = _store.List<RedisBackup>()
+            .Any(backup => job.Metadata.IsControlledBy(backup.Metadata.Uid) && BackupAfterRestore.IsOne(backup));
+        AfterRestores.AddRange(isAfterRestore ? [task] : []);
+        var id = isAfterRestore ? $"after-{AfterRestores.Count}" : $"backup-{++Finished}";
+        var stored = new StoredBackup(id, task.Store, identity, _store.Now, 1, 1, 1);
         return task.Source is null
             ? new JobReport(JobReport.Completed, "") { Backup = stored with { Consistent = true } }
             : new JobReport(JobReport.Restored, "");
