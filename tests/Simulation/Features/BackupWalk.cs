@@ -83,6 +83,11 @@ static class BackupWalk
             $"{store},'files':['dump.rdb'],'database':1,'keys':['restored-*'],{Job}");
         draft.Begin($"'restoreFrom':{{{source}}}");
         var at = draft.Seconds(8, 30);
+        if (source.Contains("'time'", StringComparison.Ordinal))
+        {
+            draft.Add(at, new UserAnswer("approve-recovery"));
+        }
+
         draft.Disturb(at);
         switch (draft.Pick(0, 1, 2, 3, 4, 5, 6, 7))
         {

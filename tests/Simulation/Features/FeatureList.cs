@@ -73,6 +73,7 @@ static class FeatureList
         Answer("accept-findings", "the cluster is promoted", Says("Following", "Promoted")),
         Answer("replace-keys", "keys are copied", OnAServer(PlayedSource.HasKeysOn)),
         Answer("accept-half-restore", "clients may read", OnAServer(server => server.Users!.LetClientsRead)),
+        Answer("approve-recovery", "the restore ends", Says("Restored", "Restored")),
         Answer("reopen", "clients may write", OnAServer(server => server.Users!.LetClientsWrite)),
     ];
 

@@ -34,6 +34,18 @@ sealed class PlayedRestore(RunWorld world, ContainerStart start, JobTask task)
             return new JobReport(JobReport.StartedEmpty, "the store had no backup");
         }
 
+        // An earlier recovery has used the same time. The user of a world answers a question only once.
+        if (task is { Source.Time: not null, Recovery: var (uid, approval) } && !World.Backups.WasRecoveryApproved)
+        {
+            var code = $"yes-{uid}";
+            if (approval != code)
+            {
+                return new JobReport("RecoveryNeedsApproval", $"annotate it with slotwise.dev/approve-recovery={code}");
+            }
+
+            World.Backups.WasRecoveryApproved = true;
+        }
+
         _hasBegun = true;
         World.IsHalfRestored = second < Keys;
         var marking = new WriteOperation(WriteKind.Functions) { Functions = second < Keys ? [Mark] : [] };

@@ -11,6 +11,8 @@ sealed class PlayedStore
 
     public TimeSpan DownUntil { get; set; }
 
+    public bool WasRecoveryApproved { get; set; }
+
     /// <summary>The backup that retention held last, as keys were lost after it.</summary>
     public string? Held { get; private set; }
 

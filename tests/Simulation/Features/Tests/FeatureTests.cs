@@ -82,6 +82,23 @@ public sealed class FeatureTests
     }
 
     [Fact]
+    public void A_recovery_goes_on_once_it_is_approved()
+    {
+        const string Store = """{"volume":{"claimName":"backups"}}""";
+        var scenario = FeatureMutants.WorldWith($$$"""
+            features {"backup":{"store":{{{Store}}}},"restoreFrom":{"store":{{{Store}}},"time":"2026-01-12T09:41:07Z"}}
+            at 15 annotate approve-recovery
+            """);
+        var world = new RunWorld(scenario, mutant: null, keepsTrace: false);
+
+        world.Run();
+
+        Assert.Null(world.Violation);
+        Assert.True(world.Backups.WasRecoveryApproved);
+        Assert.Equal("Restored", world.ConditionOf("Restored")?.Reason);
+    }
+
+    [Fact]
     public void A_pinned_backup_that_is_gone_breaks_a_law()
     {
         var scenario = FeatureMutants.WorldWith("""
