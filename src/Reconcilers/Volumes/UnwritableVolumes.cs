@@ -16,6 +16,7 @@ public static class UnwritableVolumes
         .. (from shard in RolloutState.Of(view).Shards
             from pod in shard.Pods
             where pod is { Server: null, IsTerminating: false, HasExited: true } && StablePhrases.CannotWrite(pod)
+            where !IsBeingRecreated(view, shard.Set)
             let claim = view.Observation.ClaimOf(pod.Name)
             let isUnused = claim is not null && IsUnused(view, claim, pod)
             where shard.IsCurrent(pod) && !(isUnused && shard.VolumeReplacementOf(pod) is not null)
@@ -33,7 +34,7 @@ public static class UnwritableVolumes
         && !ReplacementGate.IsOnLostNode(view, pod)
         && RolloutState.Of(view).Find(pod.Shard) is { NeverHadSlots: true, Set: var set }
         && view.MasterOf(pod.Shard) is null
-        && !SavedStatefulSet.All(view.Observation).Any(saved => saved.Set.Metadata.Name == set.Metadata.Name)
+        && !IsBeingRecreated(view, set)
         && claim.Metadata.CreationTimestamp >= view.Observation.Cluster.Metadata.CreationTimestamp
         && (claim.Metadata.CreationTimestamp >= set.Metadata.CreationTimestamp
             || ShardAnnotations.OutdatedClaims.Read(set)?.Contains(claim.Metadata.Uid) == true);
@@ -49,6 +50,10 @@ public static class UnwritableVolumes
         && IsUnused(view, claim, replacement.Pod)
             ? volume
             : null;
+
+    /// <summary>Whether the StatefulSet may still lack its annotations, so that its history is unknown.</summary>
+    static bool IsBeingRecreated(ClusterView view, V1StatefulSet set) =>
+        SavedStatefulSet.All(view.Observation).Any(saved => saved.Set.Metadata.Name == set.Metadata.Name);
 
     static Refusal Refuse(PodObservation pod, bool isUnused) => new(
         "VolumeNotWritable",
