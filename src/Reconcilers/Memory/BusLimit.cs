@@ -26,8 +26,8 @@ public sealed class BusLimit
     /// <summary>How long a backlog counts as the cause of the holes that evicted keys have left.</summary>
     static readonly TimeSpan RememberedFor = TimeSpan.FromMinutes(1);
 
-    /// <summary>The current series of polls in which the backlog has never shrunk.</summary>
-    (TimeSpan Since, int Polls, long First, long Last)? _series;
+    /// <summary>The current series of polls in which the backlog has not drained.</summary>
+    (TimeSpan Since, int Polls, long First, long Peak)? _series;
 
     TimeSpan? _stalledAt;
     TimeSpan _backlogAt;
@@ -56,15 +56,18 @@ public sealed class BusLimit
 
     void Record(long backlog, TimeSpan now)
     {
+        // The backlog of a frozen peer shrinks a little whenever the kernel enlarges a socket buffer.
         _series = backlog == 0 ? null
-            : _series is { } series && backlog >= series.Last ? series with { Polls = series.Polls + 1, Last = backlog }
+            : _series is { } series && backlog > series.Peak / 2
+                ? series with { Polls = series.Polls + 1, Peak = Math.Max(series.Peak, backlog) }
             : (now, 1, backlog, backlog);
-        var isGrowing = _series is var (since, polls, first, last)
-            && now - since >= StallsAfter && polls >= PollsToStall && last - first >= BusBuffers.MinLimit / 2;
+        var isGrowing = _series is var (since, polls, first, peak)
+            && now - since >= StallsAfter && polls >= PollsToStall && peak - first >= BusBuffers.MinLimit / 2;
         _stalledAt = isGrowing || (backlog > 0 && IsStalled(now)) ? now : _stalledAt;
         RecentBacklog = Math.Max(backlog, now - _backlogAt < RememberedFor ? RecentBacklog : 0);
         _backlogAt = backlog > 0 ? now : _backlogAt;
     }
 
-    bool IsStalled(TimeSpan now) => now - _stalledAt < StaysLowFor;
+    /// <summary>Whether a peer has recently stopped reading, so that links may be closed.</summary>
+    public bool IsStalled(TimeSpan now) => now - _stalledAt < StaysLowFor;
 }

@@ -30,11 +30,12 @@ sealed class Interventions
     }
 
     /// <summary>Whether counts are due for an event. If so, the caller requests a reconcile to report them.</summary>
-    public bool TryBeginReport(TimeSpan now)
+    /// <param name="mayHaveOthers">Whether a reconcile may find more, as in <see cref="ClosedBusLinks"/>.</param>
+    public bool TryBeginReport(TimeSpan now, bool mayHaveOthers)
     {
         lock (_lock)
         {
-            var isDue = _unreported.Count > 0 && !(now - _reportedAt < BatchInterval);
+            var isDue = (_unreported.Count > 0 || mayHaveOthers) && !(now - _reportedAt < BatchInterval);
             _reportedAt = isDue ? now : _reportedAt;
             return isDue;
         }

@@ -120,7 +120,7 @@ sealed class ShardGuard(
                 Report(null);
             }
 
-            if (Interventions.TryBeginReport(Now))
+            if (Interventions.TryBeginReport(Now, mayHaveOthers: _pressure.HasStalledBus(Now)))
             {
                 onChange();
             }

@@ -44,6 +44,9 @@ public sealed class ShardPressure
     /// <summary>The pods to replace because their servers are fragmented.</summary>
     public IReadOnlyList<string> ToCompact { get; private set; } = [];
 
+    /// <summary>Whether a peer has recently stopped reading from the cluster bus of one of the servers.</summary>
+    public bool HasStalledBus(TimeSpan now) => _servers.Values.Any(server => server.Bus.IsStalled(now));
+
     /// <summary>
     /// Returns the commands that keep the shard's servers within their memory limits, such as a lower maxmemory, based
     /// on their latest INFO replies.

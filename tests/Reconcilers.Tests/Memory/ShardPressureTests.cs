@@ -448,11 +448,15 @@ public sealed class ShardPressureTests
         Run(1);
         var usual = _master.BusLimit;
 
+        // Now and then, a socket takes a little of the backlog.
+        var polls = 0;
         Run(30, () =>
         {
-            _master.Bus = _master.Bus / copies > _master.BusLimit ? 0 : _master.Bus + (0.5 * copies);
+            var growth = ++polls % 5 == 0 ? -0.1 : 0.5;
+            _master.Bus = _master.Bus / copies > _master.BusLimit ? 0 : Math.Max(0, _master.Bus + (growth * copies));
             Assert.InRange(_master.Keys + _master.Bus, 0, _master.MaxMemory);
         });
+        Assert.True(_pressure.HasStalledBus(_now));
         _master.Bus = 0;
         Run(11);
 
