@@ -129,8 +129,9 @@ public static class Rules
         ReportDamagedFiles.Plan,
         UnwritableVolumes.Plan,
         ReportIncompleteImage.ForStart,
-        RefuseLessMemory.Plan,
-        RefuseVolumeChange.Plan,
+        view => PendingCapacity.AwaitMoreShards(view, RefuseLessMemory.Plan(view)),
+        view => PendingCapacity.AwaitMoreShards(view, RefuseVolumeChange.Plan(view)),
+        AwaitNewerServers.Plan,
         ReportExporters.Plan,
 
         // Before pods are replaced, so that a pod that cannot start because of a module is reported with that cause.
@@ -160,6 +161,7 @@ public static class Rules
         // After repairs, and before anything disruptive: this restores a cluster-node-timeout that was raised to move a
         // large key, and that delays failure detection.
         ConfigureRunningServers.Plan,
+        LimitSmallServers.Plan,
         AnnounceServers.PlanZones,
         EnableSlotStats.Plan,
 
@@ -233,7 +235,7 @@ public static class Rules
         RemoveReplicas.Plan,
 
         // A shard is emptied first and removed afterwards.
-        RebalanceSlots.Plan,
+        view => PendingCapacity.AwaitLargerPods(view, RebalanceSlots.Plan(view)),
         RemoveShards.Plan,
     ];
 

@@ -1,4 +1,5 @@
 using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Canaries;
 using Slotwise.Reconcilers.Memory;
 using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
@@ -32,7 +33,9 @@ public sealed class ConfigState
         Map = view.ConfigMap;
         Learned = DirectiveAnnotation.Of(Map);
         var cluster = WithMemoryShareInEffect(WithoutRefusedTls(view.Observation));
-        var directives = RedisConfig.Directives(cluster, SmallestLimit(view));
+        IgnoresSpecLimit = IsUpdateBlocked(view);
+        SmallestLimit = FindSmallestLimit(view, IgnoresSpecLimit ? null : view.Spec.Resources);
+        var directives = RedisConfig.Directives(cluster, SmallestLimit);
         if (directives.ContainsKey(EvictionPolicy) && WriteState.Of(view).Next?.Stage == FollowStage.Following)
         {
             // A cluster that copies another Redis must not evict, just like a replica: a replicated INCR of a key that
@@ -70,6 +73,12 @@ public sealed class ConfigState
 
     /// <summary>The directives that the servers should have.</summary>
     public IReadOnlyDictionary<string, string> Wanted { get; }
+
+    /// <summary>The memory limit from which <see cref="Wanted"/> is derived, in bytes; null for none.</summary>
+    public decimal? SmallestLimit { get; }
+
+    /// <summary>Whether servers are not prepared for the spec's memory limit, as no pod gets it for now.</summary>
+    public bool IgnoresSpecLimit { get; }
 
     /// <summary>The maxmemory that the servers should have, in bytes; 0 for no limit.</summary>
     public long MaxMemory => DirectiveValues.ParseBytes(Wanted.GetValueOrDefault(MemoryLimit.Directive) ?? "") ?? 0;
@@ -206,6 +215,7 @@ public sealed class ConfigState
     {
         return FullSyncBlock.DependsOn(member.Server, name)
             || IsSetByMemoryGuard()
+            || LimitSmallServers.Keeps(_view, member.Shard, name)
             || (ComesWithVolumes(name) && member.Pod.LacksVolume)
             || DelaysFullSyncs()
             || (name == ReadOnlyMarker.Directive && KeepsMinReplicas(member, value))
@@ -341,23 +351,38 @@ public sealed class ConfigState
         return cluster with { Spec = cluster.Spec with { MaxMemoryPercent = percent } };
     }
 
-    /// <summary>Returns the smallest memory limit of the spec and all pods, so that settings suit every pod.</summary>
-    static decimal? SmallestLimit(ClusterView view)
+    /// <summary>
+    /// Whether the update to the spec's pod template has been rolled back, or is refused as a downgrade. The servers
+    /// then keep the settings for the pods that they have (law 25).
+    /// </summary>
+    static bool IsUpdateBlocked(ClusterView view) =>
+        Enumerable.Range(0, view.Spec.Shards).Any(shard =>
+            FailedUpdate.Annotation.Read(view.StatefulSet(shard))?.IsInEffect(view) == true)
+        || view.Masters.Any(master =>
+            master is { Server.Slots.IsEmpty: false, Version: { } version, Pod.Image: { } image }
+            && image != view.Spec.Image
+            && ServerVersion.FromImage(view.Spec.Image)?.CanReplicate(version) == false);
+
+    /// <summary>
+    /// Returns the smallest memory limit of the given resources and of the shards that stay, so that settings suit all
+    /// their pods. Shards that a scale-in removes are not enlarged, and are left to <see cref="LimitSmallServers"/>.
+    /// </summary>
+    static decimal? FindSmallestLimit(ClusterView view, V1ResourceRequirements? wanted)
     {
-        var containers =
-            from pod in view.Observation.Pods
-            select pod.Pod.Spec?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer);
+        var pods = view.Observation.Pods.Where(pod => pod.Shard < view.Spec.Shards).ToList();
 
         // For pods that are resized in place, also count their actual limit and their template's: the kubelet may not
         // have applied the resize yet, and a replacement pod would come from the template.
-        var resized = view.Observation.Pods.Where(pod => ResizeAnnotation.Of(pod) is not null).ToList();
+        var resized = pods.FindAll(pod => ResizeAnnotation.Of(pod) is not null);
         var templates = resized.Select(pod => view.StatefulSet(pod.Shard)?.Spec?.Template).OfType<V1PodTemplateSpec>();
-        var resources = containers.Concat(templates.Select(PodTemplates.RedisOf))
-            .Select(container => container?.Resources)
-            .Concat(resized.Select(pod => pod.Container?.Resources));
-        var rollbacks = view.Observation.Objects.StatefulSets.Select(ShardAnnotations.WorkingMemory.Read);
-        return resources.Append(view.Spec.Resources).Select(RedisConfig.MemoryLimit)
-            .Concat(rollbacks.Select(mebibytes => mebibytes * (decimal)(1 << 20)))
+        var resources = templates.Select(template => PodTemplates.RedisOf(template)?.Resources)
+            .Concat(resized.Select(pod => pod.Container?.Resources))
+            .Append(wanted ?? (pods is [] ? view.Spec.Resources : null));
+        var rollbacks = Enumerable.Range(0, view.Spec.Shards)
+            .Select(shard => ShardAnnotations.WorkingMemory.Read(view.StatefulSet(shard)) * (decimal)(1 << 20));
+        return resources.Select(RedisConfig.MemoryLimit)
+            .Concat(pods.Select(MemoryLimit.LimitOf))
+            .Concat(rollbacks)
             .Min();
     }
 

@@ -140,12 +140,15 @@ public static class MemoryLimit
             return null;
         }
 
+        // While slots leave a master, do not stop at the first moment at which its keys fit: it would be full at once.
+        var isSpreading = view.SurplusShards is [] && SlotOperation.Annotation.IsOn(view.StatefulSet(0));
+        var usable = isSpreading ? wanted / 100 * (100 - MemoryHeadroom.ReservedPercent) : wanted;
         var tooFull =
             from master in view.Masters
             let info = master.Server.Info
             let needed = info.UsedMemory + Math.Max(0, BacklogOf(view, directives) - info.BacklogMemory)
             let isTooFull =
-                ExistingVolumes.IsUnlimited(view, master) ? ExistingVolumes.KeysExceed(master, wanted) : needed > wanted
+                ExistingVolumes.IsUnlimited(view, master) ? ExistingVolumes.KeysExceed(master, wanted) : needed > usable
             where master.Server.HoldsKeys && isTooFull && ReducesKeyMemory(view, master, directives)
             select master;
         if (tooFull.MaxBy(master => master.Server.Info.UsedMemory) is not { } fullest)

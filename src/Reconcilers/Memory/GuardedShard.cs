@@ -59,7 +59,7 @@ sealed record GuardedShard(
             [.. pods.Select(pod => GuardedServer.Of(view, pod))],
             ReadBufferLimit(limits?.GetValueOrDefault(OutputBufferLimits.Directive)),
             awaitsReplica,
-            MemoryPolicy.Of(view))
+            MemoryPolicy.Of(view).For(view, shard))
         {
             LongestSyncDelay = TimeSpan.FromSeconds(Math.Clamp(hookSeconds / 2, 0, MaxSyncDelaySeconds)),
         };

@@ -39,6 +39,12 @@ public sealed record MemoryPolicy(long MaxMemory, IReadOnlyCollection<string> Us
         };
     });
 
+    /// <summary>Returns the policy for one shard, whose pods may be too small for redis.conf's maxmemory.</summary>
+    public MemoryPolicy For(ClusterView view, int shard) =>
+        SmallShards.MaxMemoryOf(view, shard) is { } own && (own < MaxMemory || MaxMemory == 0)
+            ? this with { MaxMemory = own }
+            : this;
+
     /// <summary>Whether the guard overrides a directive on a server, so that a reconcile must not reset it.</summary>
     /// <param name="value">The directive's value according to the spec.</param>
     public static bool Overrides(ClusterView view, Member member, string name, string value) => name switch

@@ -33,15 +33,16 @@ public static class RefuseLessMemory
     }
 
     /// <summary>
-    /// Returns the refusal of the desired <c>maxmemory</c>, or null. There is none while pods that are too small for
-    /// the keys on reused volumes are being updated to a sufficient size, as it would block that resize.
+    /// Returns the refusal of the desired <c>maxmemory</c>, or null. There is none while pods that are too small are
+    /// being enlarged, as it would block that resize: pods on reused volumes, or those of a reverted scale-in.
     /// </summary>
     static Refusal? RefuseMaxMemory(ClusterView view)
     {
         var refusal = MemoryLimit.RefuseMaxMemory(view);
         var isBeingResolved = refusal?.Reason == "InsufficientMemory"
             && IsUpdateDue(view)
-            && view.Masters.Any(master => ExistingVolumes.IsUnlimited(view, master));
+            && (view.Masters.Any(master => ExistingVolumes.IsUnlimited(view, master))
+                || ConfigState.Of(view).SmallestLimit < RedisConfig.MemoryLimit(view.Spec.Resources));
         return isBeingResolved ? null : refusal;
     }
 

@@ -1,6 +1,7 @@
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Volumes;
 
@@ -45,7 +46,8 @@ public static class ReplaceOutdatedPods
                 Rollout: shard,
                 WhyUnready: WhyUnready(view, shard),
                 Full: ReplacementGate.WaitForDiskSpace(view, shard)))
-            .Where(turn => turn.Rollout.NeedsUpdate || turn.WhyUnready is not null)
+            .Where(turn => turn.WhyUnready is not null
+                || (turn.Rollout.NeedsUpdate && !MoveVersions.IsStuckSource(view, turn.Rollout.Shard)))
             .ToList();
 
         // Postpone shards with a full volume: a server writes to disk before it responds, so it may not restart there.
@@ -135,7 +137,7 @@ public static class ReplaceOutdatedPods
 
         // Replicas do not know which slots are migrating, so none may be promoted meanwhile.
         var members = view.MembersOf(shard.Shard).ToList();
-        if (members.Find(member => member.Server.IsMovingSlots) is { } moving)
+        if (members.Find(one => one.Server.IsMovingSlots && !MoveVersions.AwaitsOwnUpdate(view, one)) is { } moving)
         {
             var why = $"no pod of shard {shard.Shard} is replaced until {moving} has moved its slots";
             return RuleResult.Of(new Wait(Updating, why, view.GossipInterval) { IsLocal = true });

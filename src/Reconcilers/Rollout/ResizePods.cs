@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Canaries;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
@@ -128,7 +129,9 @@ public static class ResizePods
                 ?? FindPossible(view).MinBy(one => (one.Annotation is null, one.Pod.Server?.IsMaster))!.Pod;
         return first != resize.Pod ? $"the server of {first.Name}"
             : resize.LoweredLimit("memory") is null ? null
-            : info.MaxMemory == 0 || info.MaxMemory > ConfigState.Of(view).MaxMemory ? "a lower maxmemory"
+            : ConfigState.Of(view) is var config
+                && (config.IgnoresSpecLimit || info.MaxMemory == 0 || info.MaxMemory > config.MaxMemory)
+                ? "a lower maxmemory"
             : info["aof_rewrite_in_progress"] == "1" || info["rdb_bgsave_in_progress"] == "1" ? "its server's fork"
             : null;
     }

@@ -1,4 +1,5 @@
 using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Canaries;
 using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;

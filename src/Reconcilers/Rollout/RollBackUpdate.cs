@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Canaries;
 using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;

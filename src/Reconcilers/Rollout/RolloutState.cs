@@ -32,14 +32,17 @@ public sealed class RolloutState
     /// <summary>Compares the templates of pods and StatefulSets.</summary>
     public TemplateStamps Stamps { get; }
 
-    /// <summary>The rolling update's state for each shard that the spec asks for and that has a StatefulSet.</summary>
+    /// <summary>
+    /// The rolling update's state for each shard that the spec asks for and that has a StatefulSet, and for the
+    /// <see cref="SurplusUpdates"/>.
+    /// </summary>
     public IReadOnlyList<ShardRollout> Shards { get; }
 
     /// <summary>The update state of shards that a scale-in removes. Only their broken pods get new volumes.</summary>
     public IEnumerable<ShardRollout> SurplusShards =>
         from shard in _view.SurplusShards
         let set = _view.StatefulSet(shard)
-        where set is { Metadata.DeletionTimestamp: null, Spec.Replicas: > 0 }
+        where set is { Metadata.DeletionTimestamp: null, Spec.Replicas: > 0 } && Find(shard) is null
         select OfShard(_view, Stamps, shard, set);
 
     /// <summary>How many pods are still to be replaced.</summary>
@@ -61,7 +64,7 @@ public sealed class RolloutState
         var stamps = new TemplateStamps(view.Observation.Objects.StatefulSets.Where(view.IsOurs));
         return new RolloutState(view, stamps,
         [
-            .. from shard in Enumerable.Range(0, view.Spec.Shards)
+            .. from shard in Enumerable.Range(0, view.Spec.Shards).Union(SurplusUpdates.Find(view))
                let set = view.StatefulSet(shard)
                where set is { Metadata.DeletionTimestamp: null, Spec: not null }
                select OfShard(view, stamps, shard, set),

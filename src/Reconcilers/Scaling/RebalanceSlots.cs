@@ -92,6 +92,7 @@ public static class RebalanceSlots
     {
         if (plan.Holders[transfer.From].Master is not { } source
             || plan.Holders[transfer.To].Master is not { } target
+            || !MoveVersions.Allow(view, source, target)
             || plan.Jobs.Any(job => job.Involves(transfer.From) || job.Involves(transfer.To)))
         {
             return RuleResult.Nothing;
@@ -178,7 +179,8 @@ public static class RebalanceSlots
     /// </summary>
     static CopyFunctions? FindMissingFunctions(ClusterView view, Member target) =>
         target.Server is { Slots.IsEmpty: true, Info.FunctionLibraries: 0 }
-        && view.Masters.MaxBy(master => master.Server.Info.FunctionLibraries) is { } donor
+        && view.Masters.Where(master => MoveVersions.FindOlder(view, master, target) is null)
+            .MaxBy(master => master.Server.Info.FunctionLibraries) is { } donor
         && donor.Server.Info.FunctionLibraries > 0
             ? new CopyFunctions(donor.MemberRef, target.MemberRef)
             : null;

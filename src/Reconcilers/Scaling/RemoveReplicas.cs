@@ -80,7 +80,8 @@ public static class RemoveReplicas
 
         if (leaving.Contains(master))
         {
-            return Handovers.Plan(view, set, master, staying, $"{master} is to be removed");
+            var successors = staying.FindAll(member => !ExcludeReplicas.IsOlderThanItsMaster(view, member));
+            return Handovers.Plan(view, set, master, successors, $"{master} is to be removed");
         }
 
         var annotations = new List<AnnotationChange>();

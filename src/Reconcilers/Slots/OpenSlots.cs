@@ -116,7 +116,8 @@ public static class OpenSlots
         var moves = new SlotGroups<(Member Source, Member Target)>();
         foreach (var (slot, decision) in Decide(view))
         {
-            if (decision is { Owner: { } owner, Target: { } target, Redirected: [], Unresponsive: null })
+            if (decision is { Owner: { } owner, Target: { } target, Redirected: [], Unresponsive: null }
+                && MoveVersions.FindOlder(view, owner, target) is null)
             {
                 moves.Add((owner, target), slot);
             }
@@ -186,6 +187,12 @@ public static class OpenSlots
         if (owner.Server.Slots.Overlaps(view.Owners.Contested) || target.Server.Slots.Overlaps(view.Owners.Contested))
         {
             return new Decision(owner);
+        }
+
+        // The target closes first, and the owner in a later reconcile: a client may create a key there meanwhile.
+        if (others is [] && absent is null && MoveVersions.IsAbandoned(view, owner, target))
+        {
+            return new Decision(owner) { Closed = [target] };
         }
 
         // Set IMPORTING before MIGRATING: the target rejects redirected clients until it imports from some server.

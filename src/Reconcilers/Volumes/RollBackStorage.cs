@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Canaries;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.Rollout;

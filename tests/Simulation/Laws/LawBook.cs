@@ -33,6 +33,7 @@ public static class LawBook
         new VotersKnowTheCandidate(),
         new OneWriter(),
         new TargetsServe(),
+        new TargetsReadTheKeys(),
         new NewShardsAreReachable(),
         new ValuesProveThemselves(),
         new BackupsAreThere(),

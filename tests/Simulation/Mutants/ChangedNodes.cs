@@ -31,6 +31,8 @@ sealed class ChangedNodes(IRedisServers inner) : IRedisServers
     /// <summary>Every replica seems to be far ahead.</summary>
     public bool OverlooksLag { get; init; }
 
+    public bool OverlooksVersions { get; init; }
+
     public bool TellsSourceFirst { get; init; }
 
     public bool IgnoresFailedMigrations { get; init; }
@@ -71,6 +73,7 @@ sealed class ChangedNodes(IRedisServers inner) : IRedisServers
                 "MEMORY USAGE" when OverlooksLargeKeys => RespValue.Integer(100),
                 "INFO" when OverlooksLag => Replace(changed[index], "slave_repl_offset:", "slave_repl_offset:99999"),
                 "INFO" when OverlooksForks => Replace(changed[index], "bgsave_in_progress:1", "bgsave_in_progress:0"),
+                "INFO" when OverlooksVersions => Replace(changed[index], "redis_version:8.0", "redis_version:7.0"),
                 "INFO" when TakesAllForLinked => Replace(Replace(changed[index], Link, "master_link_status:up"), Known, Known + "1"),
                 "CONFIG GET" when LoosensFences => RespValue.Array(
                 [

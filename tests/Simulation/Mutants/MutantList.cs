@@ -9,5 +9,6 @@ public static class MutantList
         .. KubernetesMutants.All, .. ScriptMutants.All, .. FeatureMutants.All, .. ForkMutants.All,
         .. CloudMutants.All,
         .. MoveMutants.All,
+        .. VersionMutants.All,
     ];
 }

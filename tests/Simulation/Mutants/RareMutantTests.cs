@@ -5,7 +5,8 @@ namespace Slotwise.Simulation.Mutants;
 /// <summary>Hundreds of seeds can miss a rare fault, so the scenario that shows each one runs every time.</summary>
 public sealed class RareMutantTests
 {
-    public static TheoryData<string> Names => [.. FindingSeeds.Names, .. CloudMutants.All.Select(one => one.Name)];
+    public static TheoryData<string> Names =>
+        [.. FindingSeeds.Names, .. CloudMutants.All.Concat(VersionMutants.All).Select(one => one.Name)];
 
     [Theory]
     [MemberData(nameof(Names))]

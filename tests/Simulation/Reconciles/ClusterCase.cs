@@ -257,7 +257,8 @@ sealed partial class ClusterCase
 
     Interruption Judge(CommandSeen command)
     {
-        if (!command.IsWrite || command.From != Operator)
+        // An observation's transaction only counts keys.
+        if (!command.IsWrite || command.From != Operator || (command.Command.Name, command.Purpose) == ("EXEC", CurrentStep.None))
         {
             return Interruption.None;
         }

@@ -1,6 +1,6 @@
 using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Canaries;
 using Slotwise.Reconcilers.Objects;
-using Slotwise.Reconcilers.Rollout;
 using Slotwise.Simulation.Kubernetes.Objects;
 
 namespace Slotwise.Simulation.Reconciles.Capacity;

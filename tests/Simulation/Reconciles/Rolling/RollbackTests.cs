@@ -2,9 +2,10 @@ using System.Net;
 using System.Text.Json;
 using Slotwise.Kubernetes.Api;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Canaries;
 using Slotwise.Reconcilers.Objects;
-using Slotwise.Reconcilers.Rollout;
 using Slotwise.Simulation.Kubernetes.Control;
+using Slotwise.Simulation.Reconciles.Capacity;
 
 namespace Slotwise.Simulation.Reconciles.Rolling;
 
@@ -373,6 +374,36 @@ public sealed class RollbackTests
         roll.World.Settle(within: 120);
 
         roll.AssertRolled(1, 1, "redis:8.0");
+    }
+
+    [Theory]
+    [InlineData(Roll.Missing, false)]
+    [InlineData(Older, false)]
+    [InlineData(Roll.Old, false)]
+    [InlineData(Working, true)]
+    public void A_lower_memory_limit_does_not_outlast_its_failed_or_refused_update(string image, bool lacksSecret)
+    {
+        var roll = new Roll(1, 1, change: spec => spec with { Image = Working, Resources = Tenants.Limit("1Gi") });
+        var world = roll.World;
+
+        world.Change(spec => spec with
+        {
+            Image = image,
+            Resources = Tenants.Limit("256Mi"),
+            PodTemplate = lacksSecret ? MissingSecret : null,
+        });
+        world.RunUntil(() => image == Roll.Old || CountRollbacks(world) > 0, within: 900);
+        world.Run(30);
+
+        Assert.Equal("True", world.Condition("Stalled").Status);
+        Assert.Equal([768 << 20, 768 << 20], world.Servers.Select(server => server.Config.MaxMemory));
+
+        world.Kubernetes.Store.CanResize = _ => true;
+        world.Writing = () => Assert.DoesNotContain(world.Servers, server =>
+            server.Config.MaxMemory > RedisConfig.MemoryLimit(Roll.RedisOf(world.Pod(server.Name)).Resources));
+        world.Change(spec => spec with { Image = Working, PodTemplate = null });
+        world.Settle();
+        Assert.Equal([192 << 20, 192 << 20], world.Servers.Select(server => server.Config.MaxMemory));
     }
 
     [Fact]

@@ -40,6 +40,9 @@ sealed class SlotTransfer
 
     SlotSet Slots => SourceRecord.Slots;
 
+    /// <summary>Redis sends its snapshot as RESTORE commands. Valkey sends plain commands, which have no version.</summary>
+    int Format => Source.Profile.HasSlotTasks ? Source.Profile.Format : 0;
+
     /// <summary>At the source: the copy is made, and takes its time.</summary>
     public void Begin()
     {
@@ -56,6 +59,12 @@ sealed class SlotTransfer
         var duration = Source.World.SyncMinimum + TimeSpan.FromSeconds(keys.Sum(entry => Keyspace.SizeOf(entry.Key, entry.Value)) / Source.World.SyncBytesPerSecond);
         Source.After(duration, () => Send(() =>
         {
+            if (!Target.Profile.Reads(Format))
+            {
+                FailAtTarget("DUMP payload version or checksum are wrong");
+                return;
+            }
+
             foreach (var (key, value) in keys)
             {
                 _staged = _staged.Set(key, value);
@@ -167,7 +176,7 @@ sealed class SlotTransfer
             .Max();
         foreach (var (key, value) in _staged.All)
         {
-            Target.Data.Write(new WriteOperation(WriteKind.Set, key, value));
+            Target.Data.Write(new WriteOperation(WriteKind.Set, key, value) { Format = Format });
         }
 
         Target.Cluster.TakeSlots(Slots);

@@ -155,7 +155,13 @@ static class CommandTable
             return RespValue.Error("BUSYKEY Target key name already exists.");
         }
 
-        server.Data.Write(new WriteOperation(WriteKind.Set, key, KeyDump.Read(command.ArgumentText(3))));
+        var format = KeyDump.FormatOf(command.ArgumentText(3));
+        if (!server.Profile.Reads(format))
+        {
+            return RespValue.Error("ERR DUMP payload version or checksum are wrong");
+        }
+
+        server.Data.Write(new WriteOperation(WriteKind.Set, key, KeyDump.Read(command.ArgumentText(3))) { Format = format });
         return RespValue.Ok;
     }
 

@@ -132,8 +132,8 @@ sealed class KeyMigration
         foreach (var (key, value) in _keys)
         {
             var command = _replaces
-                ? new RedisCommand("RESTORE-ASKING", key, 0, KeyDump.Of(value), "REPLACE")
-                : new RedisCommand("RESTORE-ASKING", key, 0, KeyDump.Of(value));
+                ? new RedisCommand("RESTORE-ASKING", key, 0, KeyDump.Of(value, _server.Profile.Format), "REPLACE")
+                : new RedisCommand("RESTORE-ASKING", key, 0, KeyDump.Of(value, _server.Profile.Format));
             var answer = RespValue.Error("ERR held back");
             session.Execute(command, reply => answer = reply);
             replies.Add(refusal.IsError ? refusal : answer);

@@ -18,6 +18,9 @@ public sealed record WriteOperation(WriteKind Kind, string Key = "", StoredValue
     /// <summary>Of <see cref="WriteKind.SlotChange"/>: which slot, what is done with it, and the node that it is about.</summary>
     public (int Slot, string Action, NodeId? Node) SlotChange { get; init; }
 
+    /// <summary>Of a SET that stands for RESTORE: the RDB version of its payload. An older replica skips it.</summary>
+    public int Format { get; init; }
+
     /// <summary>How much it takes in the stream, in bytes.</summary>
     public long Length => Kind switch
     {

@@ -153,7 +153,7 @@ sealed partial class ReplicationState
         var keys = _server.Data.Keys;
         foreach (var (_, operation) in history.Between(Applied, upTo))
         {
-            keys = operation.ApplyTo(keys);
+            keys = _server.Profile.Reads(operation.Format) ? operation.ApplyTo(keys) : keys;
             if (operation.Kind == WriteKind.SlotChange)
             {
                 var (slot, action, node) = operation.SlotChange;

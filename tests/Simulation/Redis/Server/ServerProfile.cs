@@ -38,7 +38,7 @@ public sealed record ServerProfile(string Product, string Version)
     /// <summary>It refuses a bus without TLS unless cluster-bus-port-protected-mode is no (Redis 8.12).</summary>
     public bool ProtectsBus { get; init; }
 
-    /// <summary>The format in which it writes dumps and the bases of its files.</summary>
+    /// <summary>The format in which it writes dumps, the payloads of MIGRATE and the bases of its files.</summary>
     public int Format { get; init; } = 10;
 
     /// <summary>Whether it is older than 7.0 and lacks directives that the operator writes.</summary>
@@ -67,9 +67,9 @@ public sealed record ServerProfile(string Product, string Version)
         HasShards = true,
     };
 
-    public static ServerProfile Redis84 { get; } = Redis80 with { Version = "8.4.0", Format = 13, HasSlotTasks = true };
+    public static ServerProfile Redis84 { get; } = Redis80 with { Version = "8.4.0", HasSlotTasks = true };
 
-    public static ServerProfile Redis812 { get; } = Redis84 with { Version = "8.12.0", ProtectsBus = true };
+    public static ServerProfile Redis812 { get; } = Redis84 with { Version = "8.12.0", Format = 17, ProtectsBus = true };
 
     public static ServerProfile Valkey81 { get; } = new("valkey", "8.1.1")
     {

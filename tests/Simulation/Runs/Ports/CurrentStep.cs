@@ -8,7 +8,7 @@ namespace Slotwise.Simulation.Runs.Ports;
 public static class CurrentStep
 {
     /// <summary>Outside of steps: the report of a pass, events, the lease.</summary>
-    const string None = "Operator";
+    public const string None = "Operator";
 
     static readonly AsyncLocal<string?> Step = new();
 

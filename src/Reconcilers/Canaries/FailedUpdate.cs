@@ -1,7 +1,7 @@
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 
-namespace Slotwise.Reconcilers.Rollout;
+namespace Slotwise.Reconcilers.Canaries;
 
 /// <summary>
 /// Records a pod template whose canary has failed, as <c>STAMP GENERATION ATTEMPTS TIME REASON MESSAGE</c>.
@@ -31,22 +31,12 @@ public sealed record FailedUpdate(string Stamp, long Generation, int Attempts, D
     /// <summary>Whether failed rolling updates retry automatically. Without replicas, a retry is an outage.</summary>
     public static bool IsRetriedAutomatically(ClusterView view) => view.Spec.ReplicasPerShard > 0;
 
-    /// <summary>Returns the failures of the desired template that are recorded on any shard.</summary>
-    public static IEnumerable<FailedUpdate> AllOf(ClusterView view) =>
-        from shard in RolloutState.Of(view).Shards
-        let failure = Annotation.Read(shard.Set)
-        where failure is not null && failure.Stamp == shard.Stamp
-        select failure;
-
-    /// <summary>Returns the failed rolling update that blocks the spec's pod template for now, or null.</summary>
-    public static FailedUpdate? Of(ClusterView view) => view.GetOrCompute(nameof(FailedUpdate), view =>
-        InvalidSpec.Of(view).Count > 0 ? null : AllOf(view).FirstOrDefault(one => one.IsInEffect(view)));
-
     public override string ToString() =>
         $"{Stamp} {Generation} {Attempts} {(At is null ? Permanent : Codecs.RoundedTime.Format(At))} "
         + $"{Cause.Reason} {Cause.Message}";
 
-    bool IsInEffect(ClusterView view) =>
+    /// <summary>Whether the retry is still to come.</summary>
+    public bool IsInEffect(ClusterView view) =>
         At is null || !IsRetriedAutomatically(view) || view.Observation.At - At < DelayAfter(Attempts);
 
     static FailedUpdate? Parse(string text) =>

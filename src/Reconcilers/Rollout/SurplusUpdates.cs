@@ -1,0 +1,32 @@
+using Slotwise.Reconcilers.Slots;
+using Slotwise.Reconcilers.State;
+using Slotwise.Redis.Sizes;
+
+namespace Slotwise.Reconcilers.Rollout;
+
+/// <summary>
+/// Finds the shards that are updated although a scale-in removes them, because they cannot be emptied as they are.
+/// </summary>
+static class SurplusUpdates
+{
+    public static IEnumerable<int> Find(ClusterView view) => view.SurplusShards.Where(shard =>
+        MoveVersions.FindStuck(view).Any(move => move.Target.Shard == shard) || NeedsMoreMemory(view, shard));
+
+    /// <summary>Whether the spec has a higher memory limit, and the shard's own is too low to send its keys.</summary>
+    static bool NeedsMoreMemory(ClusterView view, int shard)
+    {
+        if (view.MasterOf(shard) is not { } master
+            || view.Observation.PodsOf(shard).Min(ForkHeadroom.LimitOf) is not { } limit
+            || limit >= RedisConfig.MemoryLimit(view.Spec.Resources))
+        {
+            return false;
+        }
+
+        var server = master.Server;
+        MoveParty[] source =
+            [new($"{master}", MoveRole.Source, new(server.Memory.SteadyState, limit), server.Info.IsAofEnabled)];
+        return MoveKill.Annotation.IsOn(view.StatefulSet(shard))
+            || view.Observation.Usage.LargeKeys.In(server.Slots)
+                .Any(key => MoveMemory.FindShortage(source, key, isJob: false) is not null);
+    }
+}
