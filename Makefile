@@ -17,7 +17,7 @@ SIMULATION = DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0 tests/
 	bench-ready bench-scale bench-outage bench-addresses bench-forward bench-gateway bench-form bench-idle \
 	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore bench-follow following \
 	capacity bench-history bench-import bench-shards bench-resp bench-copy full-and-busy release rehearsal endurance \
-	placement bench-top bench-regression bench-sizing memory cgroup-v2 steps
+	placement bench-top bench-regression bench-sizing memory cgroup-v2 steps move-faults
 help:
 	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z0-9-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
 	@echo 'With KUBECONFIG set, the demo, single suites and benchmarks use that cluster instead of a local one.'
@@ -125,6 +125,9 @@ placement: ## zonal and local disks, and nodes that come late, drain, shut down 
 	@build/test.sh $@
 
 full-and-busy: ## full shards under the most writes: restart, drain, backup and scaling
+	@build/test.sh $@
+
+move-faults: ## kills, cuts off and freezes each party of a slot move (CASES=)
 	@build/test.sh $@
 
 memory: ## fragmentation, and the same clients against Slotwise and a plain server

@@ -27,6 +27,7 @@ jobs:
           - make secured
           - make backups following capacity
           - make full-and-busy
+          - make move-faults
           - make memory
           - make cgroup-v2
           - make placement

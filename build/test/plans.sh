@@ -158,6 +158,7 @@ plan_backups() { need_root && one_suite Stores && single "$few_images $module_im
 plan_following() { need_root && one_suite Follower && single "$few_images" All.Following; }
 plan_capacity() { need_root && one_suite Simulation.Capacity && single "$few_images" All.Capacity; }
 plan_full_and_busy() { single "$few_images" All.Busy; }
+plan_move_faults() { single "$few_images" MoveFaults; }
 plan_memory() { single "$few_images" All.Memory; }
 plan_walks() { single "$all_images" Walks; }
 plan_soak() { single "$all_images" Soak; }

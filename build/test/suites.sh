@@ -137,7 +137,7 @@ describe_single() {
     local serial=(-parallelMode none)
     case $1 in
         EndToEnd)
-            tests EndToEnd 9000
+            tests EndToEnd 9000 -class- '*.MoveFaultTests'
             each -namespace- Slotwise.EndToEnd.{Availability,Backups,Capacity,Following,Large,Platform,Releases,Schema}
             ;;
         All.Conformance) tests EndToEnd 1200 && each -namespace '*.'{Platform,Schema} ;;
@@ -146,6 +146,9 @@ describe_single() {
         All.Following | All.Capacity) tests EndToEnd 3000 "${serial[@]}" -showLiveOutput -namespace "*.${1#*.}" ;;
         All.Busy) tests EndToEnd 5400 "${serial[@]}" -showLiveOutput -explicit on -namespace '*.Busy' ;;
         All.Memory) tests EndToEnd 9000 "${serial[@]}" -showLiveOutput -explicit on -namespace '*.Memory' ;;
+        MoveFaults)
+            tests EndToEnd 5400 -showLiveOutput -class '*.MoveFaultTests' -trait Suite=Matrix && at_once 3
+            ;;
         All.Clients)
             tests EndToEnd 3000 -explicit only
             each -class '*.'{ClientEvent,DefaultClient,Recipe,SampleRecipe}Tests
