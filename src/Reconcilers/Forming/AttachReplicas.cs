@@ -1,6 +1,7 @@
 using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
@@ -67,9 +68,21 @@ public static class AttachReplicas
             return RuleResult.Of(new Wait("Meeting", message, view.GossipInterval));
         }
 
+        if (StaleCopies.HasOutdatedClaim(view, master))
+        {
+            var message = $"{member} does not follow {master}, which has not learned of its failover yet";
+            return RuleResult.Of(new Wait("Settling", message, view.GossipInterval));
+        }
+
         if (member.Server.HoldsKeys && (member.Server.HasRoleMismatch || member.Server.IsDetachedCopyOf(master.Server)))
         {
             var message = $"{member} has to be replaced before it can be a replica of {master}";
+            return RuleResult.Of(new Wait("Synchronizing", message, view.GossipInterval));
+        }
+
+        if (member.Server is { IsMaster: true, HoldsKeys: true } && StaleCopies.MayExplainKeysOf(view, member))
+        {
+            var message = $"{member} becomes a replica of {master} once the keys of an interrupted slot move are gone";
             return RuleResult.Of(new Wait("Synchronizing", message, view.GossipInterval));
         }
 

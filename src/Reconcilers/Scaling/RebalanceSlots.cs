@@ -115,7 +115,9 @@ public static class RebalanceSlots
             return hold;
         }
 
-        var closed = transfer.Slots.Except(source.Server.OpenSlots.Union(target.Server.OpenSlots));
+        // A slot returns to a shard only when its departure is off the record, or its keys would pass for stale copies.
+        var departed = Departure.SlotsOf(view, one => one.Shard == target.Shard && one.Shard != source.Shard);
+        var closed = transfer.Slots.Except(source.Server.OpenSlots.Union(target.Server.OpenSlots)).Except(departed);
         var slots = isJob ? BackOffFailedMoves.LimitSlots(view, source.Shard, closed) : closed;
         if (slots.IsEmpty)
         {
@@ -164,6 +166,12 @@ public static class RebalanceSlots
             return new Wait("VolumeFull", message, view.GossipInterval) { IsLocal = true };
         }
 
+        if (target.Server is { Slots.IsEmpty: true, HoldsKeys: true } && StaleCopies.MayExplainKeysOf(view, target))
+        {
+            var message = $"no other slot moves to {target} until its interrupted move is finished";
+            return new Wait("Moving", message, view.GossipInterval);
+        }
+
         if (target.Server is { Slots.IsEmpty: true, HoldsKeys: true })
         {
             var message = $"no slot moves to {target}: it holds keys although it owns no slot; "
@@ -209,7 +217,7 @@ public static class RebalanceSlots
             MissingIndexRefusal = ModuleMoves.ExplainMissingIndex(source, target, SlotMoveMethod.SetSlot),
             Search = FragileKeySearch.For(view, source, method, FindOutgoingSlots(view, source)),
             JobSizer = JobSizeOf(view, source),
-            Interrupted = OpenSlots.InterruptedTransfersOf(view, source),
+            Opened = OpenSlots.OpenedBy(view, source),
             Safety = MoveSafety.Of(view, source, target),
             Reason = correctsSkew ? $"spec.rebalance.by is {view.Spec.Rebalance.Measure}"
                 : SlotPlan.Of(view)?.Kind == SlotOperationKind.Rebalancing ? "the slots are spread unevenly"

@@ -37,11 +37,7 @@ public static class RecordOperation
         var set = ObjectReference.Of(first);
         var annotations = MovePace.Finish(view, plan);
         var goal = SlotGoal.Annotation.To(plan.Kind is null && view.IsFormed ? null : plan.Goal);
-        if (goal.Changes(first))
-        {
-            annotations.Add(goal);
-        }
-
+        annotations.AddRange(new[] { goal, RecordDepartures.Of(view, plan) }.Where(change => change.Changes(first)));
         if (plan.Kind is { } kind && kind != plan.Operation?.Kind)
         {
             annotations.Add(SlotOperation.Annotation.To(new(kind, view.Observation.At)));

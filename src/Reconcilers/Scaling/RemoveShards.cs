@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Volumes;
@@ -83,7 +84,7 @@ public static class RemoveShards
         }
 
         var holders = members.FindAll(member => member.Server.HoldsKeys);
-        if (holders.Find(member => member.Server.IsMaster) is { } master)
+        if (holders.Find(member => member.Server.IsMaster && !StaleCopies.MayExplainKeysOf(view, member)) is { } master)
         {
             return RuleResult.Of([new Refusal(
                 "UnexpectedKeys",

@@ -5,37 +5,48 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Deletes the keys that a promoted replica holds in slots that its former master still owns. A master that is cut off
-/// just as it takes over migrated slots keeps them, because its replica is elected without them. The master can become
-/// a replica only after these slots have moved, and they must not move onto outdated copies of their keys.
+/// Deletes <see cref="StaleCopies"/>. They would reappear if their slots moved to that master, and a master without
+/// slots can become a replica or be removed only when it is empty.
 /// </summary>
-/// <remarks>
-/// The replication IDs prove that the copies are outdated, so this is no guess (law 10). The former master still writes
-/// the history from which its replica branched off, so it has the current state of every key in its slots. A
-/// server without slots was not elected, but has only stopped replicating, and may hold writes of its own.
-/// </remarks>
 public static class DeleteStaleCopies
 {
-    public static RuleResult Plan(ClusterView view) =>
-        RuleResult.Of([.. view.Observation.StrayKeys.Keys.Select(id => FindStep(view, id)).OfType<IStep>()]);
-
-    /// <summary>Returns the step for a master with stray keys; null if none of them is known to be outdated.</summary>
-    public static DeleteStaleKeys? FindStep(ClusterView view, NodeId holderId) => (
+    public static RuleResult Plan(ClusterView view) => RuleResult.Join(
         from holder in view.Masters
-        where holder.Id == holderId && holder.Server is { Slots.IsEmpty: false, Info.FormerReplicationId: not null }
-        from owner in view.MembersOf(holder.Shard)
-        where owner.Server.IsMaster && owner.Server.Info.ReplicationId == holder.Server.Info.FormerReplicationId
-        let slots = view.Observation.StrayKeys[holderId].Intersect(owner.Server.Slots)
+        let slots = StaleCopies.On(view, holder)
         where !slots.IsEmpty
-        select new DeleteStaleKeys(holder.Reference, owner.MemberRef, slots, owner.Server.Info.ReplicationId!))
-        .FirstOrDefault();
+        select Plan(view, holder, slots));
+
+    static RuleResult Plan(ClusterView view, Member holder, SlotSet slots)
+    {
+        // A master that has just returned rejects writes for some seconds, and may yet become a replica by itself.
+        if (!holder.Server.Cluster.IsOk || holder.Server.Slots.Overlaps(view.Owners.Contested))
+        {
+            var message = $"{holder} has outdated copies of keys, which are deleted once it has rejoined the cluster";
+            return RuleResult.Of(new Wait("Settling", message, view.GossipInterval));
+        }
+
+        var owners =
+            from owner in view.Masters
+            where owner.Server.Slots.Overlaps(slots)
+            select new CurrentKeys(owner.MemberRef, owner.Server.Slots.Intersect(slots), owner.Server.Info.ReplicationId);
+        return RuleResult.Of(
+        [
+            new DeleteStaleKeys(holder.MemberRef, holder.Server.Info.ReplicationId, [.. owners])
+            {
+                Imported = SlotSet.Of([.. holder.Server.Myself.Importing.Select(mark => mark.Slot)]),
+                MinReplicas = holder.Server.Slots.IsEmpty ? ReadOnlyMarker.Read(holder.Server.Config) : 0,
+                IsSearch = holder.Server.HidesForeignKeys && view.Observation.StrayKeys.ContainsKey(holder.Id),
+            },
+        ]);
+    }
 }
 
-/// <summary>Deletes a master's keys in slots that its former master owns, for about a second.</summary>
-/// <param name="Holder">The promoted replica.</param>
-/// <param name="Owner">The former master.</param>
-/// <param name="ReplicationId">The history that the former master continues, and the holder branched from.</param>
-public sealed record DeleteStaleKeys(ServerReference Holder, MemberReference Owner, SlotSet Slots, string ReplicationId)
+/// <summary>The master that has the current keys of some slots, with its replication ID.</summary>
+public sealed record CurrentKeys(MemberReference Owner, SlotSet Slots, string? History);
+
+/// <summary>Deletes a master's outdated keys in slots that others own, for about a second.</summary>
+/// <param name="History">The holder's replication ID.</param>
+public sealed record DeleteStaleKeys(MemberReference Holder, string? History, IReadOnlyList<CurrentKeys> Owners)
     : IRepair
 {
     const int SlotsPerPipeline = 16;
@@ -45,104 +56,140 @@ public sealed record DeleteStaleKeys(ServerReference Holder, MemberReference Own
     static readonly RedisCommand<RedisInfo> Replication = ServerCommands.Info("replication");
     static readonly RedisCommand Asking = new("ASKING");
 
-    public IReadOnlyList<ServerReference> Servers => [Holder, Owner.Server];
+    /// <summary>The slots that the holder has marked IMPORTING. <see cref="OpenSlots"/> closes them afterwards.</summary>
+    public required SlotSet Imported { get; init; }
 
-    public StepLabel Label => new("delete-stale-keys", Holder.Pod);
+    /// <summary>
+    /// The min-replicas-to-write to suspend for each pipeline; 0 for none. A former master is still fenced, but takes
+    /// no write from clients once it has no slots.
+    /// </summary>
+    public required int MinReplicas { get; init; }
 
-    public string Description => $"delete the outdated copies of {Owner}'s keys on {Holder}";
+    /// <summary>Whether the holder has stray keys but does not say where, so that they may be in other slots.</summary>
+    public required bool IsSearch { get; init; }
+
+    public IReadOnlyList<ServerReference> Servers => [Holder.Server];
+
+    public StepLabel Label => new("delete-stale-keys", Holder.Server.Pod);
+
+    public string Description => $"delete the outdated copies of keys on {Holder}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var start = context.Time.GetTimestamp();
-        var deleted = 0;
+        // Each call starts at the first slot again, so the budget begins at the first slot with keys.
+        long? start = null;
+        var (deleted, affected) = (0, SlotSet.Empty);
         StepOutcome? obstacle = null;
-        var remaining = Slots;
-        while (!remaining.IsEmpty && obstacle is null && !IsTimeUp())
+        foreach (var owner in Owners)
         {
-            var slots = remaining.Take(SlotsPerPipeline);
-            (var count, obstacle) = await DeleteBatchAsync(slots, context, cancellationToken);
-            deleted += count;
-            remaining = count == 0 ? remaining.Except(slots) : remaining;
+            for (var remaining = owner.Slots; !remaining.IsEmpty && obstacle is null && !IsTimeUp();)
+            {
+                var batch = owner with { Slots = remaining.Take(SlotsPerPipeline) };
+                (var keys, obstacle) = await DeleteBatchAsync(batch, context, cancellationToken);
+                start ??= keys is [] ? null : context.Time.GetTimestamp();
+                deleted += keys.Length;
+                affected = affected.Union(SlotSet.Of(keys));
+                remaining = keys is [] ? remaining.Except(batch.Slots) : remaining;
+            }
         }
 
         if (deleted > 0)
         {
+            var owners = Owners.Where(owner => owner.Slots.Overlaps(affected)).Select(owner => owner.Owner);
             return StepOutcome.Done(
                 "StaleKeysDeleted",
-                $"deleted {Plural.Of(deleted, "key")} on {Holder} in slots {Slots}: its former master {Owner} took "
-                + "over these slots while it was cut off, and has the current keys");
+                $"deleted {Plural.Of(deleted, "key")} in {Plural.Of(affected.Count, "slot")} from {affected.First()} on "
+                + $"that a failover during a slot move had left on {Holder}: clients use the current keys on "
+                + string.Join(" and ", owners));
         }
 
-        // Redis 8.4+ does not report the slots of stray keys, so they may turn out to be elsewhere.
-        return obstacle ?? StepOutcome.Refused(ReportStrayKeys.ExplainHidden(Holder.Pod), ReportStrayKeys.Reason);
+        return obstacle ?? (IsSearch
+            ? StepOutcome.Refused(ReportStrayKeys.ExplainHidden(Holder.Server.Pod), ReportStrayKeys.Reason)
+            : StepOutcome.Skipped($"the outdated keys on {Holder} are gone"));
 
-        // Each call starts at the first slot again, so the budget must not expire before a slot with keys is reached.
-        bool IsTimeUp() => deleted > 0 && context.Time.GetElapsedTime(start) >= TimeBudget;
+        bool IsTimeUp() => start is { } began && context.Time.GetElapsedTime(began) >= TimeBudget;
     }
 
-    /// <summary>Deletes up to <see cref="KeysPerSlot"/> keys in each slot. Returns how many, or why none.</summary>
-    async Task<(int Count, StepOutcome? Obstacle)> DeleteBatchAsync(
-        SlotSet slots, StepContext context, CancellationToken token)
+    /// <summary>Deletes up to <see cref="KeysPerSlot"/> keys in each slot. Returns each key's slot, or why none.</summary>
+    async Task<(int[] Keys, StepOutcome? Obstacle)> DeleteBatchAsync(
+        CurrentKeys batch, StepContext context, CancellationToken token)
     {
-        var listing = await SendAsync(slots, slot => [ListKeys(slot)], context, token);
+        var listing = await SendAsync(batch, slot => [ListKeys(slot)], context, token);
         if (FindObstacle(listing) is { } notListed)
         {
-            return (0, notListed);
+            return ([], notListed);
         }
 
-        // Each slot has three replies, of which the second is the list.
-        var keys = slots.Zip(listing.Replies!.Chunk(3), (slot, replies) => ListKeys(slot).Read(replies[1]))
+        // The replies to the commands that prepare the holder are between the lists.
+        var lists = listing.Replies!.Where(reply => reply.Kind == RespKind.Array);
+        var keys = batch.Slots.Zip(lists, (slot, list) => ListKeys(slot).Read(list))
             .SelectMany(names => names)
             .ToLookup(key => SlotHash.Of(key));
         if (keys.Count == 0)
         {
-            return (0, null);
+            return ([], null);
         }
 
-        if (await context.CheckAsync(Owner.Server, [Replication], CheckOwner, token) is { } objection)
+        if (await context.CheckAsync(
+            batch.Owner.Server, [Replication], (nodes, answers) => CheckOwner(batch, nodes, answers), token) is { } why)
         {
-            return (0, StepOutcome.Skipped(objection));
+            return ([], StepOutcome.Skipped(why));
         }
 
         // One command per key: an importing server rejects a command with several keys if one of them has expired.
         var deletion = await SendAsync(
-            slots, slot => keys[slot].SelectMany(key => new[] { Asking, new("UNLINK", key) }), context, token);
+            batch, slot => keys[slot].SelectMany(key => new[] { Asking, new("UNLINK", key) }), context, token);
         if (deletion.Replies?.Any(reply => reply.ErrorCode == "NOPERM") == true)
         {
             await GuardPermissions.GrantAsync(
-                async command => (await context.ExecuteAsync(Holder, _ => null, [command], token)).Replies);
+                async command => (await context.ExecuteAsync(Holder.Server, _ => null, [command], token)).Replies);
         }
 
-        return FindObstacle(deletion) is { } notDeleted ? (0, notDeleted) : (keys.Sum(slot => slot.Count()), null);
+        return FindObstacle(deletion) is { } notDeleted
+            ? ([], notDeleted)
+            : ([.. keys.SelectMany(slot => slot.Select(_ => slot.Key))], null);
     }
 
     /// <summary>
-    /// Sends each slot's commands to the holder while it imports that slot, as it rejects them otherwise. The mark must
-    /// not outlast the pipeline, or <see cref="OpenSlots"/> would take the copies for keys that have been migrated.
+    /// Sends each slot's commands to the holder while it imports that slot, as it rejects them otherwise. A new mark
+    /// must not outlast the pipeline: should the proof be lost, the copies would then pass for migrated keys.
     /// </summary>
     async Task<(IReadOnlyList<RespValue>? Replies, string Reason)> SendAsync(
-        SlotSet slots, Func<int, IEnumerable<RedisCommand>> commandsOf, StepContext context, CancellationToken token)
+        CurrentKeys batch, Func<int, IEnumerable<RedisCommand>> commandsOf, StepContext context, CancellationToken token)
     {
-        var commands = slots.SelectMany(slot => commandsOf(slot)
-            .Prepend(ClusterCommands.SetSlotImporting(slot, Owner.Id))
-            .Append(ClusterCommands.SetSlotStable(slot)));
+        var unmarked = batch.Slots.Except(Imported);
+        var commands = batch.Slots.SelectMany(slot => unmarked.Contains(slot)
+            ? commandsOf(slot)
+                .Prepend(ClusterCommands.SetSlotImporting(slot, batch.Owner.Id))
+                .Append(ClusterCommands.SetSlotStable(slot))
+            : commandsOf(slot));
+        if (MinReplicas > 0)
+        {
+            commands = commands
+                .Prepend(ServerCommands.ConfigSet(ReadOnlyMarker.Directive, "0"))
+                .Append(ServerCommands.ConfigSet(ReadOnlyMarker.Directive, $"{MinReplicas}"));
+        }
+
         var wasSent = false;
         try
         {
-            return await context.ExecuteAsync(Holder, [Replication], Check, [.. commands], token);
+            return await context.ExecuteAsync(Holder.Server, [Replication], Check, [.. commands], token);
         }
-        catch (RedisException) when (wasSent)
+        catch (RedisException) when (wasSent && !unmarked.IsEmpty)
         {
             // A CLIENT PAUSE blocks the pipeline at its first deletion, and the rest is dropped with the connection.
-            await context.ExecuteAsync(Holder, _ => null, [.. slots.Select(ClusterCommands.SetSlotStable)], token);
+            await context.ExecuteAsync(
+                Holder.Server, _ => null, [.. unmarked.Select(ClusterCommands.SetSlotStable)], token);
             throw;
         }
 
         string? Check(ClusterNodesTable nodes, IReadOnlyList<RespValue> answers)
         {
-            var objection = CheckHolder(nodes, answers);
-            wasSent = objection is null;
-            return objection;
+            wasSent = nodes.Myself is { IsMaster: true } myself
+                && (MinReplicas > 0 ? myself.Slots.IsEmpty : !batch.Slots.Overlaps(myself.Slots))
+                && !myself.Importing.Any(open => unmarked.Contains(open.Slot))
+                && Replication.Read(answers[0]).ReplicationId == History;
+            return wasSent ? null : $"{Holder} may have current keys in slots {batch.Slots} by now";
         }
     }
 
@@ -154,19 +201,11 @@ public sealed record DeleteStaleKeys(ServerReference Holder, MemberReference Own
             ? StepOutcome.Failed($"could not {Description}: {error.ErrorText}")
         : null;
 
-    string? CheckOwner(ClusterNodesTable nodes, IReadOnlyList<RespValue> answers) =>
+    string? CheckOwner(CurrentKeys batch, ClusterNodesTable nodes, IReadOnlyList<RespValue> answers) =>
         nodes.Myself is { IsMaster: true } myself
-        && Slots.IsSubsetOf(myself.Slots)
-        && !myself.Migrating.Any(open => Slots.Contains(open.Slot))
-        && Replication.Read(answers[0]).ReplicationId == ReplicationId
+        && batch.Slots.IsSubsetOf(myself.Slots)
+        && !myself.Migrating.Any(open => open.Peer == Holder.Id && batch.Slots.Contains(open.Slot))
+        && Replication.Read(answers[0]).ReplicationId == batch.History
             ? null
-            : $"{Owner} may no longer have all keys of slots {Slots}";
-
-    string? CheckHolder(ClusterNodesTable nodes, IReadOnlyList<RespValue> answers) =>
-        nodes.Myself is { IsMaster: true } myself
-        && !Slots.Overlaps(myself.Slots)
-        && !myself.Importing.Any(open => Slots.Contains(open.Slot))
-        && Replication.Read(answers[0]).FormerReplicationId == ReplicationId
-            ? null
-            : $"{Holder} may have current keys in slots {Slots} by now";
+            : $"{batch.Owner} may no longer have all keys of slots {batch.Slots}";
 }

@@ -67,7 +67,7 @@ public sealed record MoveSlots(
     /// <summary>Whether writes to the source or target shard were recently throttled for lack of memory.</summary>
     public bool IsThrottled { get; init; }
 
-    public InterruptedTransfers Interrupted { get; init; } = new();
+    public OpenedSlots Opened { get; init; } = new();
 
     public MoveSafety Safety { get; init; } = MoveSafety.None;
 
@@ -207,7 +207,7 @@ public sealed record MoveSlots(
             Credentials = context.Replication,
             MaxStall = nodeTimeout / RaisedTimeout.StallFactor,
             AllowEviction = AllowEviction,
-            Interrupted = Interrupted,
+            Opened = Opened,
         };
         if (Shared is not { } shared)
         {
@@ -326,7 +326,12 @@ public sealed record MoveSlots(
         {
             var moved = $"moved {Plural.Of(result.Moved.Count, "slot")} with {Plural.Of(result.Keys, "key")} from "
                 + $"{Source} to {Target}";
-            return new StepOutcome(StepResult.Done, moved) { Moved = new(result.Moved, result.Keys, result.Bytes) };
+            var overwritten = $"{moved}, and overwrote the copies of {Plural.Of(result.Overwritten, "key")} that an "
+                + $"interrupted transfer had left there: clients were using the values on {Source}";
+            var done = result.Overwritten > 0
+                ? StepOutcome.Done("StaleKeysDeleted", overwritten)
+                : new StepOutcome(StepResult.Done, moved);
+            return done with { Moved = new(result.Moved, result.Keys, result.Bytes) };
         }
 
         var first = result.Obstacles.MinBy(obstacle => obstacle.Kind)!;

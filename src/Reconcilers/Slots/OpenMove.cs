@@ -45,8 +45,8 @@ sealed record OpenMove(NodeId Source, MemberReference Target, int TargetShard, S
     /// Returns the slots of which some keys have already reached the migration's target. If the target does not answer,
     /// returns all slots that may be migrating.
     /// </summary>
-    public async Task<SlotSet> FindStartedSlotsAsync(InterruptedTransfers transfers, StepContext context) =>
-        (IsTargetLost ? null : await QueryTargetAsync(context)) ?? Open.Union(Planned.Intersect(transfers.Opened));
+    public async Task<SlotSet> FindStartedSlotsAsync(OpenedSlots opened, StepContext context) =>
+        (IsTargetLost ? null : await QueryTargetAsync(context)) ?? Open.Union(Planned.Intersect(opened.Slots));
 
     static SlotSet ImportedFrom(NodeId source, IEnumerable<OpenSlot> marks) =>
         SlotSet.Of([.. marks.Where(mark => mark.Peer == source).Select(mark => mark.Slot)]);

@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
@@ -7,8 +8,8 @@ namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
 /// Repairs slots that an interrupted move left open, that is, marked MIGRATING or IMPORTING. The marks and the location
-/// of the keys decide, so no stored state is needed. If one master besides the owner holds keys, the slot moves there,
-/// because clients created new keys there. If none does, the marks are cleared, unless both sides agree on the move.
+/// of the keys decide. If one master besides the owner holds keys other than <see cref="StaleCopies"/>, the slot moves
+/// there, as clients created new keys there. If none does, the marks are cleared, unless both sides agree on the move.
 /// </summary>
 /// <remarks>
 /// Marks on a replica are ignored until it is a master, because a replica refuses to change them (valkey #998). Redis
@@ -50,7 +51,7 @@ public static class OpenSlots
                    orderby !item.Key.IsOwner
                    select new RedirectMove(master.Reference, item.Slots, item.Key.Peer.MemberRef, item.Key.IsOwner)
                    {
-                       Interrupted = InterruptedTransfersOf(view, master),
+                       Opened = OpenedBy(view, master),
                    },
                 .. closed.Build().Select(group => new CloseSlots(group.Key.Reference, group.Slots)),
             ],
@@ -72,7 +73,7 @@ public static class OpenSlots
         var refusals = new List<Refusal>();
         foreach (var ((source, target), slots) in RoundRobin.Order(view.Observation.At, FindMoves(view)))
         {
-            if (SettleEpochs.FindUnsettled(view, source) is { } wait)
+            if ((SettleEpochs.FindUnsettled(view, source) ?? AwaitFormerTarget(view, target, slots)) is { } wait)
             {
                 waits.Add(wait);
             }
@@ -94,7 +95,7 @@ public static class OpenSlots
                 {
                     NodeTimeout = RedisConfig.NodeTimeout(view.Spec),
                     AllowEviction = view.AllowsEviction,
-                    Interrupted = InterruptedTransfersOf(view, source),
+                    Opened = OpenedBy(view, source),
                     Safety = MoveSafety.Of(view, source, target),
                     IsThrottled = view.Observation.Memory.Throttles(source.Shard, target.Shard),
                 });
@@ -108,8 +109,36 @@ public static class OpenSlots
     public static IReadOnlyList<((Member Source, Member Target) Key, SlotSet Slots)> FindMoves(ClusterView view) =>
         view.GetOrCompute(nameof(OpenSlots), GroupMoves);
 
-    public static InterruptedTransfers InterruptedTransfersOf(ClusterView view, Member source) =>
-        view.Cache.GetOrCompute($"broken transfers {source.Shard}", source: "", () => new InterruptedTransfers());
+    /// <summary>
+    /// Returns the open slots of this server's shard that are our own moves. A restarted operator takes them from the
+    /// recorded departures, if the source still has the marks and the history with which they were recorded.
+    /// </summary>
+    public static OpenedSlots OpenedBy(ClusterView view, Member source)
+    {
+        var opened = view.Cache.GetOrCompute($"opened slots {source.Shard}", source: "", () => new OpenedSlots());
+        if (source.Server.IsMaster)
+        {
+            opened.RecallOnce(() => Departure.SlotsOf(view, departure => departure.IsFrom(source))
+                .Intersect(SlotSet.Of([.. source.Server.Myself.Migrating.Select(mark => mark.Slot)])));
+        }
+
+        return opened;
+    }
+
+    /// <summary>
+    /// Returns a wait while the master that a Valkey target has replaced may still be running; otherwise null. If it
+    /// returns and finds that the source has given up a slot that it was importing, it takes that slot and raises its
+    /// epoch. It so wins all slots back, and its successor deletes the keys (clusterUpdateSlotsConfigWith).
+    /// </summary>
+    static Wait? AwaitFormerTarget(ClusterView view, Member target, SlotSet slots) => (
+        from node in target.Server.NodeTable.Nodes
+        where target.Server.Info.IsValkey && node.IsMaster && view.Find(node.Id) is null
+        let pod = MissingServers.PodOf(view, node.Id)
+        where pod is not null && ClusterNames.IsPodOf(view.Observation.Key.Name, target.Shard, pod)
+        where MissingServers.MayReturn(view, node.Id) && ServerFate.Of(view, node.Id).Exit != ExitCertainty.Proven
+        let message = $"{Plural.Of(slots.Count, "slot stays", "slots stay")} open, and served, until {pod} answers or "
+            + $"is known to have exited: it was importing slots, and could take them from {target} when it returns"
+        select new Wait("Moving", message, view.GossipInterval)).FirstOrDefault();
 
     static IReadOnlyList<((Member Source, Member Target) Key, SlotSet Slots)> GroupMoves(ClusterView view)
     {
@@ -152,7 +181,11 @@ public static class OpenSlots
             return new Decision(owner) { Unresponsive = unresponsive.ToString() };
         }
 
-        var others = holders.Members.Where(holder => holder != owner).ToList();
+        // Outdated copies do not count. Their master keeps its mark until they are deleted.
+        var outdated = holders.Members.Where(holder => holder != owner && (StaleCopies.On(view, holder).Contains(slot)
+            || holders.Members.Any(other => StaleCopies.HasReplaced(view, other, holder) && other != owner))).ToList();
+        marks.RemoveAll(mark => outdated.Contains(mark.Master));
+        var others = holders.Members.Except([owner, .. outdated]).ToList();
         if (others.Count > 1)
         {
             return new Decision(owner)

@@ -22,8 +22,8 @@ public sealed record RedirectMove(ServerReference Server, SlotSet Slots, MemberR
 
     static readonly RedisCommand<RedisInfo> History = ServerCommands.Info("replication");
 
-    /// <summary>Tracks the shard's slots in which an interrupted MIGRATE may have left keys on both sides.</summary>
-    public required InterruptedTransfers Interrupted { get; init; }
+    /// <summary>Tracks the shard's open slots in which the owner's copy of a key is the right one.</summary>
+    public required OpenedSlots Opened { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [Server];
 
@@ -72,7 +72,7 @@ public sealed record RedirectMove(ServerReference Server, SlotSet Slots, MemberR
         }
         finally
         {
-            Interrupted.Forget(exposed);
+            Opened.Forget(exposed);
         }
 
         string? Check(ClusterNodesTable nodes)

@@ -5,7 +5,8 @@ namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
 /// Reports keys that a master holds in other masters' slots, with no migration that redirects clients to them. They may
-/// be the only copies, or stale copies of deleted keys. Only the user can decide (law 10).
+/// be the only copies, or stale copies of deleted keys. Unless they are known
+/// <see cref="StaleCopies"/>, only the user can decide (law 10).
 /// </summary>
 public static class ReportStrayKeys
 {
@@ -16,7 +17,7 @@ public static class ReportStrayKeys
         .. from stray in view.Observation.StrayKeys
            let holder = view.Find(stray.Key)
            let owner = view.Owners.OwnerOf(stray.Value.First())
-           where holder is not null && owner is not null && DeleteStaleCopies.FindStep(view, holder.Id) is null
+           where holder is not null && owner is not null && StaleCopies.On(view, holder).IsEmpty
            select Refuse(holder, stray.Value, owner),
     ]);
 

@@ -21,9 +21,14 @@ public static class SettleContestedSlots
         foreach (var dispute in FindDisputes(view))
         {
             var claimants = dispute.Claimants;
+            var replaced = FindReplaced(view, claimants);
             foreach (var (slot, holders) in dispute.Slots)
             {
-                if (holders.Unresponsive is { } unresponsive)
+                if (replaced is not null)
+                {
+                    waits.Add(("Settling", $"{replaced} has not learned of its failover yet"), slot);
+                }
+                else if (holders.Unresponsive is { } unresponsive)
                 {
                     waits.Add(("Asking", $"{unresponsive} did not report whether it holds keys of them"), slot);
                 }
@@ -71,6 +76,11 @@ public static class SettleContestedSlots
         let holders = KeyHolders.Of(view, slot)
         group (claimants, slot, holders) by string.Join(' ', claimants.Select(claimant => claimant.Id)) into slots
         select new Dispute(slots.First().claimants, [.. slots.Select(item => (item.slot, item.holders))]);
+
+    /// <summary>Returns a claimant that has been failed over, and to which Redis will rightly prefer another.</summary>
+    static Member? FindReplaced(ClusterView view, IReadOnlyList<Member> claimants) =>
+        claimants.FirstOrDefault(claimant => StaleCopies.HasOutdatedClaim(view, claimant)
+            && claimants.Any(other => other.Server.Myself.ConfigEpoch > claimant.Server.Myself.ConfigEpoch));
 
     /// <summary>
     /// Whether <c>winner</c>, which would keep a slot that several masters claim, has just started with an outdated

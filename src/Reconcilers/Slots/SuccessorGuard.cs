@@ -168,11 +168,11 @@ sealed class SuccessorGuard
 
     async Task FindMarksAsync()
     {
-        var (server, _, moves, interrupted, context) = Successor;
+        var (server, _, moves, opened, context) = Successor;
         var marks = await Task.WhenAll(moves.Select(async move =>
-            new RedirectMove(server, await move.FindStartedSlotsAsync(interrupted, context), move.Target, IsOwner: true)
+            new RedirectMove(server, await move.FindStartedSlotsAsync(opened, context), move.Target, IsOwner: true)
             {
-                Interrupted = interrupted,
+                Opened = opened,
             }));
         _marks = Array.FindAll(marks, mark => !mark.Slots.IsEmpty);
     }
@@ -183,5 +183,5 @@ sealed record Successor(
     ServerReference Server,
     NodeId Source,
     IReadOnlyList<OpenMove> Moves,
-    InterruptedTransfers Interrupted,
+    OpenedSlots Opened,
     StepContext Context);

@@ -49,7 +49,7 @@ public sealed class SuccessorWatch : IClusterWatcher
         from replica in view.Members
         where replica.Server.Myself.MasterId == leaving.Key
         select new Successor(
-            replica.Reference, leaving.Key, [.. leaving], OpenSlots.InterruptedTransfersOf(view, replica), context);
+            replica.Reference, leaving.Key, [.. leaving], OpenSlots.OpenedBy(view, replica), context);
 
     sealed record Watched(List<OpenMove> Moves, List<SuccessorGuard> Guards);
 }

@@ -30,8 +30,6 @@ sealed class KeyTransfer(
     /// </summary>
     static readonly string[] PermissionErrors = ["NOPERM ", "WRONGPASS ", "NOAUTH "];
 
-    static readonly RedisCommand<RedisInfo> ReplicationInfo = ServerCommands.Info("replication");
-
     readonly MigratePace _pace = new();
     readonly KeyComparison _comparison = new(move);
     readonly TargetLimits _limits = new(move.Target.Session);
@@ -40,6 +38,8 @@ sealed class KeyTransfer(
     public long Keys { get; private set; }
 
     public long Bytes { get; private set; }
+
+    public long Overwritten { get; private set; }
 
     /// <summary>
     /// The slots of the last <see cref="SendAsync"/> that may still have keys at the source, and so cannot be assigned
@@ -151,22 +151,22 @@ sealed class KeyTransfer(
     // only if the source is known to be authoritative.
     async Task ReplaceAsync(ListedSlot batch, CancellationToken cancellationToken)
     {
-        if (!move.Interrupted.Contains(batch.Slot))
+        var (same, different) = await _comparison.CompareAsync(batch.Keys, cancellationToken);
+        if (move.Opened.Slots.Contains(batch.Slot))
         {
-            var (same, different) = await _comparison.CompareAsync(batch.Keys, cancellationToken);
-            if (different.Count > 0)
-            {
-                obstacles.Block(new SlotMoveObstacle(
-                    SlotMoveObstacleKind.KeyConflict,
-                    SlotSet.Of(batch.Slot),
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"slot {batch.Slot} stays open: {different.Count} of its keys have other values at "
-                        + $"{move.Target.Session.Endpoint} than at {move.Source.Session.Endpoint}, which serves them; "
-                        + $"compare them (CLUSTER GETKEYSINSLOT {batch.Slot} lists the keys) "
-                        + $"and delete the unwanted copies")));
-            }
-
+            Overwritten += different.Count;
+        }
+        else if (different.Count > 0)
+        {
+            obstacles.Block(new SlotMoveObstacle(
+                SlotMoveObstacleKind.KeyConflict,
+                SlotSet.Of(batch.Slot),
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"slot {batch.Slot} stays open: {different.Count} of its keys have other values at "
+                    + $"{move.Target.Session.Endpoint} than at {move.Source.Session.Endpoint}, which serves them; "
+                    + $"compare them (CLUSTER GETKEYSINSLOT {batch.Slot} lists the keys) "
+                    + $"and delete the unwanted copies")));
             batch = batch with { Keys = same };
         }
 
@@ -180,20 +180,10 @@ sealed class KeyTransfer(
         List<ListedSlot> batches, bool isReplacing, CancellationToken cancellationToken)
     {
         var timeout = Timeout(batches);
-        try
-        {
-            var replies = await move.Source.Session.ExecuteAsync(
-                [.. batches.Select(batch => Migrate(batch, timeout, isReplacing)), ReplicationInfo],
-                timeout * batches.Count * 4,
-                cancellationToken);
-            move.Interrupted.Observe(ReplicationInfo.Read(replies[^1]));
-            return replies;
-        }
-        catch
-        {
-            move.Interrupted.MarkInterrupted(SlotSet.Of([.. batches.Select(batch => batch.Slot)]));
-            throw;
-        }
+        return await move.Source.Session.ExecuteAsync(
+            [.. batches.Select(batch => Migrate(batch, timeout, isReplacing))],
+            timeout * batches.Count * 4,
+            cancellationToken);
     }
 
     RedisCommand Migrate(ListedSlot batch, TimeSpan timeout, bool isReplacing) =>
@@ -224,7 +214,6 @@ sealed class KeyTransfer(
         if (error.StartsWith("IOERR", StringComparison.Ordinal) || error.Contains("BUSYKEY ", StringComparison.Ordinal))
         {
             // Keys that the target did not acknowledge are still at the source, and are sent again.
-            move.Interrupted.MarkInterrupted(slots);
             if (++_interruptions >= MaxInterruptions)
             {
                 obstacles.Stop(new SlotMoveObstacle(SlotMoveObstacleKind.Refused, slots, message));

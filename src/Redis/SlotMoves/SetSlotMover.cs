@@ -19,7 +19,6 @@ public sealed class SetSlotMover(TimeProvider time) : ISlotMover
             return SlotMoveResult.NotReady(reason);
         }
 
-        move.Interrupted.Observe(views.Source.Server);
         var run = new SetSlotRun(move, state, views.Source.Server, time, started);
         await run.AwaitReplicasAsync(cancellationToken);
         await run.MoveOpenAsync(cancellationToken);

@@ -51,7 +51,8 @@ sealed class SetSlotRun
         _moved = state.Moved;
     }
 
-    public SlotMoveResult Result => new(_moved, _transfer.Keys, _obstacles.All) { Bytes = _transfer.Bytes };
+    public SlotMoveResult Result =>
+        new(_moved, _transfer.Keys, _obstacles.All) { Bytes = _transfer.Bytes, Overwritten = _transfer.Overwritten };
 
     bool IsTimeUp => _obstacles.IsStopped || _time.GetElapsedTime(_started) >= _move.TimeBudget;
 
@@ -194,8 +195,8 @@ sealed class SetSlotRun
 
         // Track the slots that were not being migrated and are empty on the target. Every key that arrives there comes
         // from the source or through its redirections, so it may be overwritten after an interrupted MIGRATE.
-        _move.Interrupted.Forget(SlotSet.Of([.. group.Where(slot => !_state.IsMigrating(slot))]));
-        _move.Interrupted.MarkOpened(emptySlots.Intersect(_state.Closed));
+        _move.Opened.Forget(SlotSet.Of([.. group.Where(slot => !_state.IsMigrating(slot))]));
+        _move.Opened.Add(emptySlots.Intersect(_state.Closed));
         return group.Except(slots).Union(accepted);
     }
 
@@ -268,7 +269,7 @@ sealed class SetSlotRun
 
         var refused = await _ownership.AssignOnTargetAsync(toTake, cancellationToken);
         var taken = slots.Except(BlockRefused(refused.Slots, _move.Target, refused.Error));
-        _move.Interrupted.Forget(taken);
+        _move.Opened.Forget(taken);
         refused = await _ownership.AssignOnSourceAsync(taken, cancellationToken);
         _moved = _moved.Union(taken.Except(BlockRefused(refused.Slots, _move.Source, refused.Error)));
     }

@@ -48,7 +48,7 @@ public sealed record SlotMove
     /// <summary>
     /// The slots in which an earlier, interrupted MIGRATE may have left keys on the target that are safe to overwrite.
     /// </summary>
-    public InterruptedTransfers Interrupted { get; init; } = new();
+    public OpenedSlots Opened { get; init; } = new();
 }
 
 /// <summary>A server that takes part in a migration. Its identity has been verified on the session.</summary>

@@ -11,6 +11,9 @@ public sealed record SlotMoveResult(SlotSet Moved, long Keys, IReadOnlyList<Slot
     /// <summary>The bytes of memory that the migrated keys used on the source master.</summary>
     public long Bytes { get; init; }
 
+    /// <summary>How many keys had another value on the target, which the source's has replaced.</summary>
+    public long Overwritten { get; init; }
+
     /// <summary>The slots for which a server began a native migration, which continues in the background.</summary>
     public SlotSet Started { get; init; } = SlotSet.Empty;
 

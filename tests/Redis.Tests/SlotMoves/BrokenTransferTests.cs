@@ -9,7 +9,7 @@ public sealed class BrokenTransferTests
 
     static readonly int Slot = SlotHash.Of(Key);
 
-    readonly InterruptedTransfers _broken = new();
+    readonly OpenedSlots _broken = new();
 
     [Fact]
     public async Task A_later_call_moves_the_value_that_clients_have_seen()
@@ -22,13 +22,11 @@ public sealed class BrokenTransferTests
         await cluster.AssertOwnerAsync(1, 0, SlotSet.Of(Slot));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Both_copies_stay_if_the_source_has_lost_its_mark_or_its_history(bool isMark)
+    [Fact]
+    public async Task Both_copies_stay_if_the_source_has_lost_its_mark()
     {
         await using var cluster = await BreakAsync();
-        await AskAsync(cluster, 0, isMark ? ["CLUSTER", "SETSLOT", Slot, "STABLE"] : ["DEBUG", "CHANGE-REPL-ID"]);
+        await AskAsync(cluster, 0, "CLUSTER", "SETSLOT", Slot, "STABLE");
 
         Assert.Equal(SlotMoveObstacleKind.KeyConflict, Assert.Single(await MoveAsync(cluster)).Kind);
 
@@ -43,14 +41,14 @@ public sealed class BrokenTransferTests
     }
 
     Task<IReadOnlyList<SlotMoveObstacle>> MoveAsync(MovingCluster cluster) =>
-        cluster.MoveAsync(0, 1, SlotSet.Of(Slot), move => move with { Interrupted = _broken });
+        cluster.MoveAsync(0, 1, SlotSet.Of(Slot), move => move with { Opened = _broken });
 
     async Task<MovingCluster> BreakAsync()
     {
-        var cluster = await MovingCluster.StartAsync("redis", "7.0", 2, "--enable-debug-command", "yes");
+        var cluster = await MovingCluster.StartAsync("redis", "7.0");
         await AskAsync(cluster, 0, "INCR", Key);
         await Assert.ThrowsAsync<RedisConnectionException>(() => cluster.MoveAsync(0, 1, SlotSet.Of(Slot), move =>
-            move with { Interrupted = _broken, Source = move.Source with { Session = new Unanswered(move) } }));
+            move with { Opened = _broken, Source = move.Source with { Session = new Unanswered(move) } }));
         await AskAsync(cluster, 0, "INCR", Key);
         return cluster;
     }

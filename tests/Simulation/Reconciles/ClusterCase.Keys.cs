@@ -87,6 +87,9 @@ sealed partial class ClusterCase
         }
     }
 
+    /// <summary>Clients deleted or changed this key.</summary>
+    public void Forget(string key) => _written.Remove(key);
+
     /// <summary>A key of that slot that nobody wrote yet.</summary>
     public string NewKey(int slot)
     {

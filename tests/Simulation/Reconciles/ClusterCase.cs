@@ -34,7 +34,7 @@ sealed partial class ClusterCase
 
     readonly SeededPasswords _passwords;
     readonly ServiceChecks _serviceChecks = new();
-    readonly ResultCaches _results = new();
+    ResultCaches _results = new();
     Process? _process;
     UsageTrackers? _usage;
     SortedSet<string>? _deaths;
@@ -196,6 +196,9 @@ sealed partial class ClusterCase
             return await controller.ReconcileAsync(Key, CancellationToken.None);
         }
     }
+
+    /// <summary>The operator also loses what it keeps in memory between two passes.</summary>
+    public void RestartOperator() => _results = new();
 
     /// <summary>Time passes, and no operator runs.</summary>
     public void Wait(double seconds) => Simulator.Run(() =>

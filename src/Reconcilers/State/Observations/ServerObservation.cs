@@ -60,11 +60,14 @@ public sealed record ServerObservation(
     /// earlier state of that master's.
     /// </summary>
     public bool IsDetachedCopyOf(ServerObservation master) =>
-        IsMaster
-        && Info is { IsMaster: true, FormerReplicationId: { } former }
-        && former == master.Info.ReplicationId
+        WasPromotedFrom(master)
+        && Info.IsMaster
         && Info.MasterOffset == Info.FormerReplicationEnd - 1
         && Info.MasterOffset <= master.Info.MasterOffset;
+
+    /// <summary>Whether this master was a replica in the history that the other server still continues.</summary>
+    public bool WasPromotedFrom(ServerObservation master) =>
+        IsMaster && Info.FormerReplicationId is { } former && former == master.Info.ReplicationId;
 
     public SlotSet Slots => Myself.Slots;
 

@@ -36,12 +36,13 @@ sealed class StrayKeySearch(TimeProvider time)
         var strays = new SortedDictionary<NodeId, SlotSet>();
         var unsearched = new List<NodeId>();
         var start = time.GetTimestamp();
-        foreach (var master in masters.Where(master => master.Server.Info["master_replid2"]?.Trim('0').Length > 0))
+        foreach (var master in masters.Where(master => HasChangedRole(master, masters)))
         {
             var foreign = master.Server.Slots.Complement();
             var last = before?.GetValueOrDefault(PromotionOf(master)) ?? new Result(foreign, SlotSet.Empty);
             var suspects = last.Suspects.Intersect(foreign);
             var held = suspects.IsEmpty || !master.Server.HoldsKeys ? SlotSet.Empty
+                : MayHideMigratedKeys(master, masters) ? null
                 : time.GetElapsedTime(start) < TimePerReconcile ? await SearchAsync(master, suspects, details)
                 : null;
 
@@ -89,11 +90,27 @@ sealed class StrayKeySearch(TimeProvider time)
         return holds switch { true => master.Server.Slots.Complement(), false => open, _ => null };
     }
 
+    /// <summary>
+    /// Whether the master may have replaced the target of an open slot, and does not import it yet. Redis 8.4+ would
+    /// not show that the keys in question belong to that slot.
+    /// </summary>
+    static bool MayHideMigratedKeys(Member master, List<Member> masters) =>
+        master.Server.HidesForeignKeys
+        && masters.Where(source => source.Id != master.Id).SelectMany(source => source.Server.Myself.Migrating).Any(mark =>
+            mark.Peer != master.Id && !masters.Exists(peer => peer.Id == mark.Peer && peer.Shard != master.Shard));
+
     static SlotSet MovingSlotsOf(ServerObservation server) => server.Jobs
         .Where(job => job.State == SlotMoveJobState.InProgress)
         .Aggregate(server.OpenSlots, (slots, job) => slots.Union(job.Slots));
 
-    static string PromotionOf(Member master) => $"{master.Server.Info.ReplicationId}";
+    /// <summary>
+    /// Whether the master was promoted, or has lost all slots after its failover. Valkey 8.0 keeps their keys then.
+    /// </summary>
+    static bool HasChangedRole(Member master, List<Member> masters) =>
+        master.Server.Info.FormerReplicationId?.Trim('0').Length > 0
+        || (master.Server.Slots.IsEmpty && masters.Exists(other => other.Server.WasPromotedFrom(master.Server)));
+
+    static string PromotionOf(Member master) => $"{master.Server.Info.ReplicationId} {master.Server.Slots.IsEmpty}";
 
     SortedDictionary<string, Result>? FindResults(NamespacedName cluster)
     {
