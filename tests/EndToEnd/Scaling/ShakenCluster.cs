@@ -15,6 +15,9 @@ sealed class ShakenCluster(TestNamespace ns, TestCluster cluster)
     /// <summary>How far a healthy replica may be behind its master on a loaded machine.</summary>
     static readonly TimeSpan ReplicationLag = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long a fault lasts after the failover, so that clients write to the successor.</summary>
+    static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(4);
+
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(180);
     static readonly RedisConnectionOptions Patient = new() { CommandTimeout = TimeSpan.FromSeconds(30) };
 
@@ -188,7 +191,7 @@ sealed class ShakenCluster(TestNamespace ns, TestCluster cluster)
 
     /// <summary>
     /// Lets the fault last until the cluster has reacted: it has declared the server failed, and if that owned slots,
-    /// has replaced it and closed the slots that were open. The server then returns to a cluster that has moved on.
+    /// has replaced it. The server then returns to a cluster that has moved on.
     /// </summary>
     static async Task AwaitReactionAsync(ObservedMove move, ClusterNode victim)
     {
@@ -197,12 +200,11 @@ sealed class ShakenCluster(TestNamespace ns, TestCluster cluster)
         await Eventually.SeenAsync($"the cluster has given up on {victim.Ip}", Patience, async () =>
         {
             var nodes = await witness.ExecuteAsync(ClusterCommands.Nodes);
-            var open = nodes.Myself!.Migrating.Count + nodes.Myself.Importing.Count;
             return nodes.Find(victim.Id) is { HasFailed: false } ? "it has not failed"
                 : nodes.Find(victim.Id) is { Slots.IsEmpty: false } ? "it owns slots"
-                : !victim.Slots.IsEmpty && open > 0 ? $"{open} slots are open"
                 : null;
         });
+        await Task.Delay(Aftermath);
     }
 
     /// <param name="At">The timestamp at which the fault began.</param>

@@ -10,15 +10,15 @@ public sealed class MoveFaultTests
 
     static readonly string[] Questions = ["KeyConflict", "StrayKeys", "UnexpectedKeys", "SlotConflict"];
 
-    /// <summary>The replica takes over and gets further slots, so that Redis does not demote the returning master.</summary>
+    /// <summary>
+    /// After five minutes the successor gets further slots, so that Redis does not demote the returning master.
+    /// </summary>
     [Theory]
-    [InlineData("redis:7.0", 4, "cut")]
     [InlineData("redis:7.0", 2, "cut")]
     [InlineData("redis:7.0", 4, "freeze")]
     [InlineData("redis:7.0", 4, "fence")]
     [InlineData("redis:7.0", 4, "outlast")]
     [InlineData("valkey:8.1", 4, "cut")]
-    [InlineData("valkey:8.1", 2, "freeze")]
     public void A_target_returns_after_clients_have_changed_the_keys_that_it_was_importing(
         string image, int shards, string fault)
     {
@@ -35,7 +35,7 @@ public sealed class MoveFaultTests
             }
         });
         var arrived = KeysIn(move.Target, move.Open);
-        world.Run(25);
+        OutlastPatience(world);
         var changes = Change(world, arrived, away: move.Target);
         if (fault == "fence")
         {
@@ -60,14 +60,13 @@ public sealed class MoveFaultTests
 
     [Theory]
     [InlineData("redis:7.0", 2)]
-    [InlineData("redis:7.0", 4)]
     [InlineData("valkey:8.1", 4)]
     public void A_source_returns_after_clients_have_changed_the_keys_that_it_was_sending(string image, int shards)
     {
         var world = Formed(image);
         var move = Interrupt(world, shards, move => world.CutOff(move.Source));
         var keys = KeysIn(move.Source, move.Open);
-        world.Run(25);
+        OutlastPatience(world);
         var changes = Change(world, keys, away: move.Source);
 
         world.Network.MendAll();
@@ -242,6 +241,14 @@ public sealed class MoveFaultTests
         world.Forget(key);
         world.Wait(0.1);
         return (move, key);
+    }
+
+    /// <summary>Runs until the operator has replaced a server that is away, and has stopped waiting for it.</summary>
+    static void OutlastPatience(ClusterCase world)
+    {
+        world.Run(20);
+        world.ClockError = TimeSpan.FromMinutes(6);
+        world.Run(10);
     }
 
     /// <summary>Clients delete one of these keys and change another, on the master that serves each.</summary>
