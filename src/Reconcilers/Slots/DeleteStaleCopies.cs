@@ -27,8 +27,9 @@ public static class DeleteStaleCopies
 
         var owners =
             from owner in view.Masters
-            where owner.Server.Slots.Overlaps(slots)
-            select new CurrentKeys(owner.MemberRef, owner.Server.Slots.Intersect(slots), owner.Server.Info.ReplicationId);
+            let owned = owner.Server.Slots.Intersect(slots)
+            where !owned.IsEmpty
+            select new CurrentKeys(owner.MemberRef, owned, owner.Server.Info.ReplicationId);
         return RuleResult.Of(
         [
             new DeleteStaleKeys(holder.MemberRef, holder.Server.Info.ReplicationId, [.. owners])
@@ -56,7 +57,7 @@ public sealed record DeleteStaleKeys(MemberReference Holder, string? History, IR
     static readonly RedisCommand<RedisInfo> Replication = ServerCommands.Info("replication");
     static readonly RedisCommand Asking = new("ASKING");
 
-    /// <summary>The slots that the holder has marked IMPORTING. <see cref="OpenSlots"/> closes them afterwards.</summary>
+    /// <summary>The slots that the holder has marked IMPORTING. <see cref="OpenSlots"/> closes them later.</summary>
     public required SlotSet Imported { get; init; }
 
     /// <summary>
@@ -98,8 +99,8 @@ public sealed record DeleteStaleKeys(MemberReference Holder, string? History, IR
             var owners = Owners.Where(owner => owner.Slots.Overlaps(affected)).Select(owner => owner.Owner);
             return StepOutcome.Done(
                 "StaleKeysDeleted",
-                $"deleted {Plural.Of(deleted, "key")} in {Plural.Of(affected.Count, "slot")} from {affected.First()} on "
-                + $"that a failover during a slot move had left on {Holder}: clients use the current keys on "
+                $"deleted {Plural.Of(deleted, "key")} that a failover during a slot move had left on {Holder}, in "
+                + $"{Plural.Of(affected.Count, "slot")} from {affected.First()} on: clients use the current keys on "
                 + string.Join(" and ", owners));
         }
 
@@ -110,7 +111,7 @@ public sealed record DeleteStaleKeys(MemberReference Holder, string? History, IR
         bool IsTimeUp() => start is { } began && context.Time.GetElapsedTime(began) >= TimeBudget;
     }
 
-    /// <summary>Deletes up to <see cref="KeysPerSlot"/> keys in each slot. Returns each key's slot, or why none.</summary>
+    /// <summary>Deletes up to <see cref="KeysPerSlot"/> keys per slot. Returns each key's slot, or why none.</summary>
     async Task<(int[] Keys, StepOutcome? Obstacle)> DeleteBatchAsync(
         CurrentKeys batch, StepContext context, CancellationToken token)
     {
@@ -155,7 +156,10 @@ public sealed record DeleteStaleKeys(MemberReference Holder, string? History, IR
     /// must not outlast the pipeline: should the proof be lost, the copies would then pass for migrated keys.
     /// </summary>
     async Task<(IReadOnlyList<RespValue>? Replies, string Reason)> SendAsync(
-        CurrentKeys batch, Func<int, IEnumerable<RedisCommand>> commandsOf, StepContext context, CancellationToken token)
+        CurrentKeys batch,
+        Func<int, IEnumerable<RedisCommand>> commandsOf,
+        StepContext context,
+        CancellationToken token)
     {
         var unmarked = batch.Slots.Except(Imported);
         var commands = batch.Slots.SelectMany(slot => unmarked.Contains(slot)

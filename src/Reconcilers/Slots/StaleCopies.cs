@@ -17,9 +17,10 @@ public static class StaleCopies
         FindHeld(view, holder) is { IsEmpty: false } held
             ? view.GetOrCompute($"{nameof(StaleCopies)} {holder}", view => SlotSet.UnionOf(
                 from owner in view.Masters
-                where owner.Server.Slots.Overlaps(held)
+                let owned = owner.Server.Slots.Intersect(held)
+                where !owned.IsEmpty
                 let redirected = SlotsOf(owner.Server.Myself.Migrating.Where(mark => mark.Peer == holder.Id))
-                select FindOutdated(view, holder, owner).Intersect(owner.Server.Slots).Intersect(held).Except(redirected)))
+                select FindOutdated(view, holder, owner).Intersect(owned).Except(redirected)))
             : SlotSet.Empty;
 
     /// <summary>

@@ -96,8 +96,10 @@ sealed class StrayKeySearch(TimeProvider time)
     /// </summary>
     static bool MayHideMigratedKeys(Member master, List<Member> masters) =>
         master.Server.HidesForeignKeys
-        && masters.Where(source => source.Id != master.Id).SelectMany(source => source.Server.Myself.Migrating).Any(mark =>
-            mark.Peer != master.Id && !masters.Exists(peer => peer.Id == mark.Peer && peer.Shard != master.Shard));
+        && masters.Where(source => source.Id != master.Id)
+            .SelectMany(source => source.Server.Myself.Migrating)
+            .Any(mark => mark.Peer != master.Id
+                && !masters.Exists(peer => peer.Id == mark.Peer && peer.Shard != master.Shard));
 
     static SlotSet MovingSlotsOf(ServerObservation server) => server.Jobs
         .Where(job => job.State == SlotMoveJobState.InProgress)
