@@ -147,7 +147,7 @@ describe_single() {
         All.Busy) tests EndToEnd 5400 "${serial[@]}" -showLiveOutput -explicit on -namespace '*.Busy' ;;
         All.Memory) tests EndToEnd 9000 "${serial[@]}" -showLiveOutput -explicit on -namespace '*.Memory' ;;
         MoveFaults)
-            tests EndToEnd 5400 -showLiveOutput -class '*.MoveFaultTests' -trait Suite=Matrix && at_once 3
+            tests EndToEnd 5400 -showLiveOutput -class '*.MoveFaultTests' -trait Suite=Matrix && at_once 2
             ;;
         All.Clients)
             tests EndToEnd 3000 -explicit only

@@ -35,7 +35,7 @@ public sealed class MoveFaultTests
             }
         });
         var arrived = KeysIn(move.Target, move.Open);
-        OutlastPatience(world);
+        OutlastPatience(world, move.Target);
         var changes = Change(world, arrived, away: move.Target);
         if (fault == "fence")
         {
@@ -49,7 +49,6 @@ public sealed class MoveFaultTests
             move.Target.Replication.Unfollow();
         }
 
-        world.Hang(move.Target, false);
         world.Network.MendAll();
         world.Wait(3);
         world.RestartOperator();
@@ -66,7 +65,7 @@ public sealed class MoveFaultTests
         var world = Formed(image);
         var move = Interrupt(world, shards, move => world.CutOff(move.Source));
         var keys = KeysIn(move.Source, move.Open);
-        OutlastPatience(world);
+        OutlastPatience(world, move.Source);
         var changes = Change(world, keys, away: move.Source);
 
         world.Network.MendAll();
@@ -244,11 +243,14 @@ public sealed class MoveFaultTests
     }
 
     /// <summary>Runs until the operator has replaced a server that is away, and has stopped waiting for it.</summary>
-    static void OutlastPatience(ClusterCase world)
+    static void OutlastPatience(ClusterCase world, ServerProcess away)
     {
+        // Only a pod that fails its probes counts as unready.
+        world.Hang(away);
         world.Run(20);
         world.ClockError = TimeSpan.FromMinutes(6);
-        world.Run(10);
+        world.Run(8);
+        world.Hang(away, false);
     }
 
     /// <summary>Clients delete one of these keys and change another, on the master that serves each.</summary>
