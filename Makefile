@@ -235,7 +235,7 @@ bench-shards: setup ## one large cluster, on replayed answers (SHARDS=250)
 	@build/program.sh dist/program
 	@SLOTWISE_PROGRAM=dist/program/slotwise bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench shards $(or $(SHARDS),250)
 
-bench-moves: setup ## slot moves; PART=empty, keys, many, big, packing or jobs
+bench-moves: setup ## slot moves; PART=empty, keys, many, big, packing, replicas or jobs
 	@build/compile.sh bench/Bench
 	@bench/Bench/bin/$(CONFIGURATION)/net11.0/Slotwise.Bench moves $(PART)
 

@@ -158,7 +158,7 @@ switch (args)
             "usage: Bench backup|uploads|restore|import [once]|form|ready|scale|idle [pod]|footprint [one]|shards N"
             + "|copy [hex|text|link|link-packed|large|hot|unfragmented]|top [cost|shards|keys]"
             + "|forward|growth|gateway|history [cpu [SECONDS]|memory [SECONDS]|requests|replay [WRITES]|size [MB]]"
-            + "|moves [empty|keys|many|big|packing|jobs [PRODUCT VERSION KEYS RUNS]]"
+            + "|moves [empty|keys|many|big|packing|replicas|jobs [PRODUCT VERSION KEYS RUNS]]"
             + "|outage [cut|handover] [RUNS]|outage zone|addresses|local|resp|sizing|regression PROGRAM");
         return 2;
 }

@@ -9,6 +9,7 @@ using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Redis;
 
@@ -45,7 +46,11 @@ sealed class OperatorSide : IAsyncDisposable
             new NoEvents(),
             TimeProvider.System,
             logger.CreateLogger<RedisClusterController>(),
-            plan);
+            plan)
+        {
+            // Migration jobs are measured with the polling that guards their target's replicas.
+            Watchers = new([new JobWatch(new NoEvents(), (_, _, fault) => Console.Error.WriteLine(fault))]),
+        };
         _controller = new Controller<RedisCluster>(_reconciler, new ControllerOptions(), TimeProvider.System, logger.CreateLogger("controller"));
         _informers.Attach(_controller);
     }

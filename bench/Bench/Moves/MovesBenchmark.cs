@@ -23,6 +23,7 @@ static class MovesBenchmark
         ("many", ManyKeysBenchmark.RunAsync),
         ("big", BigKeyAsync),
         ("packing", PackingBenchmark.RunAsync),
+        ("replicas", ReplicasBenchmark.RunAsync),
         ("jobs", JobsBenchmark.RunAsync),
     ];
 

@@ -13,8 +13,8 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Bench.Moves;
 
 /// <summary>
-/// The controller grows a new cluster with replicas from three shards to five. The clock runs from the first pass that
-/// wants to move slots, until no source has a slot left to give.
+/// The controller grows a new cluster from three shards to five. The clock runs from the first pass that wants to move
+/// slots, until no source has a slot left to give.
 /// </summary>
 /// <param name="isByHand">The controller stops at that pass, and each pair of its plan gets one job.</param>
 sealed class ScaleOut(IReadOnlyList<string> program, int keys, bool isByHand)
@@ -26,10 +26,13 @@ sealed class ScaleOut(IReadOnlyList<string> program, int keys, bool isByHand)
     readonly TaskCompletionSource<(SlotPlan Plan, long At)> _start =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>The replicas of each shard.</summary>
+    public int Replicas { get; init; } = 1;
+
     public async Task<ScaleOutFigures> RunAsync(CancellationToken token)
     {
         await using var side = new OperatorSide(Decide) { Program = program };
-        await side.PrepareAsync(Network, shards: 3, replicas: 1, token);
+        await side.PrepareAsync(Network, shards: 3, Replicas, token);
         side.Go();
         await side.WaitUntilSettledAsync(token);
         var seed = new RedisEndpoint(side.Addresses[0], 6379);
