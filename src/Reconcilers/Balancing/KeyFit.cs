@@ -11,9 +11,6 @@ namespace Slotwise.Reconcilers.Balancing;
 /// <param name="Incoming">The bytes of all keys that the target is to receive. A large key is the last to move.</param>
 public sealed record KeyFit(ClusterView View, Member Source, Member? Target, long Incoming)
 {
-    /// <summary>The memory of a server without keys.</summary>
-    const long EmptyServer = 16 << 20;
-
     /// <summary>Whether both sides have migration jobs, the source can fork, and no server was killed.</summary>
     public bool CanRunJob => ModuleMoves.MethodOf(Source) != SlotMoveMethod.SetSlot
         && ModuleMoves.MethodOf(Source) == ModuleMoves.MethodOf(Target ?? Source)
@@ -35,36 +32,9 @@ public sealed record KeyFit(ClusterView View, Member Source, Member? Target, lon
         FindShortage(key, isJob: false) is { } shortage ? CanRunJob ? FindShortage(key, isJob: true) : shortage : null;
 
     public MoveShortage? FindShortage(SizedKey key, bool isJob) =>
-        MoveMemory.FindShortage(FindParties(Math.Max(0, Incoming - key.Bytes)), key, isJob);
+        MoveMemory.FindShortage(MoveParties.Of(View, Source, Target, Math.Max(0, Incoming - key.Bytes)), key, isJob);
 
     /// <summary>Whether the source has the bug that mixes client writes into a job's snapshot (valkey #4104).</summary>
     public static bool HasJobSnapshotBug(ServerObservation source) =>
         source.HasIoThreads && source.Info.ValkeyVersion is "9.0.5" or "9.1.0" or "9.1.1";
-
-    IEnumerable<MoveParty> FindParties(long otherKeys)
-    {
-        var receivers = Target is null
-            ? [NewReceiver(otherKeys)]
-            : View.ReplicasOf(Target.Id).Select(replica => PartyOf(replica, MoveRole.TargetReplica, otherKeys))
-                .Prepend(PartyOf(Target, MoveRole.Target, otherKeys));
-        return receivers.Prepend(PartyOf(Source, MoveRole.Source, otherKeys: 0)).OfType<MoveParty>();
-    }
-
-    MoveParty? NewReceiver(long otherKeys) => RedisConfig.MemoryLimit(View.Spec.Resources) is { } limit
-        ? new MoveParty(
-            "a new server",
-            View.Spec.ReplicasPerShard > 0 ? MoveRole.TargetReplica : MoveRole.Target,
-            new(EmptyServer + otherKeys, (long)limit),
-            RedisConfig.IsAppendOnly(View.Spec))
-        : null;
-
-    static MoveParty? PartyOf(Member member, MoveRole role, long otherKeys)
-    {
-        // Keys beyond maxmemory are evicted or refused.
-        var info = member.Server.Info;
-        var added = info.MaxMemory > 0 ? Math.Clamp(info.MaxMemory - info.UsedMemory, 0, otherKeys) : otherKeys;
-        return ForkHeadroom.LimitOf(member.Pod) is { } limit
-            ? new MoveParty($"{member}", role, new(member.Server.Memory.SteadyState + added, limit), info.IsAofEnabled)
-            : null;
-    }
 }

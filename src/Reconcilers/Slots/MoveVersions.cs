@@ -55,11 +55,4 @@ public static class MoveVersions
     /// <summary>Whether the target itself is too old, and cannot hand over because it owns no slot.</summary>
     public static bool HasNoSuccessor(ClusterView view, Member source, Member target) =>
         target.Server.Slots.IsEmpty && FindOlder(view, source, target) == target;
-
-    /// <summary>
-    /// Whether a slot in which the target has no keys is closed rather than moved. Redis 8.4 and later count no keys in
-    /// a slot that they have stopped importing, so a key that arrived at the last moment would be overlooked there.
-    /// </summary>
-    public static bool IsAbandoned(ClusterView view, Member source, Member target) =>
-        target.Server is not { HidesForeignKeys: true, HoldsKeys: true } && FindOlder(view, source, target) is not null;
 }

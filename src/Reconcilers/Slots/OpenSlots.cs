@@ -223,7 +223,7 @@ public static class OpenSlots
         }
 
         // The target closes first, and the owner in a later reconcile: a client may create a key there meanwhile.
-        if (others is [] && absent is null && MoveVersions.IsAbandoned(view, owner, target))
+        if (others is [] && absent is null && IsAbandoned(view, owner, target, slot))
         {
             return new Decision(owner) { Closed = [target] };
         }
@@ -241,6 +241,16 @@ public static class OpenSlots
             Closed = redirected.Count > 0 ? [] : masters.FindAll(master => master != owner && master != target),
         };
     }
+
+    /// <summary>
+    /// Whether a slot in which the target has no keys is closed, as it cannot be finished: the target is too old, or a
+    /// key too large. Redis 8.4 and later count no keys in a slot that they have stopped importing, so a key that
+    /// arrived at the last moment would be overlooked there.
+    /// </summary>
+    static bool IsAbandoned(ClusterView view, Member source, Member target, int slot) =>
+        target.Server is not { HidesForeignKeys: true, HoldsKeys: true }
+        && (MoveVersions.FindOlder(view, source, target) is not null
+            || MoveSafety.HasUnmovableKey(view, source, target, slot));
 
     /// <summary>Returns the MIGRATING (owner) or IMPORTING state that a master needs; nothing if it has it.</summary>
     static IEnumerable<NeededMark> FindNeededMark(List<Mark> marks, Member master, Member peer, bool isOwner) =>

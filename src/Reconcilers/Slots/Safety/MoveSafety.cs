@@ -1,6 +1,7 @@
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
+using Slotwise.Redis.Sizes;
 using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Slots;
@@ -58,6 +59,12 @@ public sealed record MoveSafety
                 view.GossipInterval)
             { IsLocal = true })
             : null);
+
+    /// <summary>Whether a slot has a known key that must not move key by key, so that it cannot be finished.</summary>
+    public static bool HasUnmovableKey(ClusterView view, Member source, Member target, int slot) =>
+        view.Observation.Usage.LargeKeys.Keys.Any(key => key.Slot == slot
+            && (key.Bytes > MoveKills.FindKeyLimit(view, source, target)?.Bytes
+                || MoveMemory.FindShortage(MoveParties.Of(view, source, target, 0), key, isJob: false) is not null));
 
     /// <summary>Returns the replicas of a master that are in sync, and stay.</summary>
     public static IEnumerable<Member> ReplicasOf(ClusterView view, Member master) =>

@@ -110,6 +110,7 @@ public sealed class MoveMemoryTests
 
         Assert.Empty(world.Redis.KilledForMemory);
         Assert.True(world.Master(1).View.Keys.TryGet(key, out _));
+        Assert.DoesNotContain(SlotHash.Of(key), world.Master(1).View.OpenSlots.Migrating);
     }
 
     [Fact]
