@@ -1,6 +1,5 @@
 using Slotwise.Applications;
 using Slotwise.Reconcilers.Configuration;
-using Slotwise.Reconcilers.Steps;
 using Slotwise.Redis;
 
 namespace Slotwise.Scripts.Tests;

@@ -134,6 +134,11 @@ public sealed class OpenSlotTests
             $"server {target.View.Id} did not report",
             world.Condition("Reconciling").Message,
             StringComparison.Ordinal);
+
+        // The successor has no replica, so the slot waits until its former master has been unready for five minutes.
+        world.Run(20);
+        Assert.True(owner.View.Slots.Contains(Slot));
+        world.ClockError = TimeSpan.FromMinutes(6);
         world.RunUntil(() => world.Servers.Any(server => server != target && server.View.IsMaster && server.View.Slots.Contains(Slot)) && !owner.View.Slots.Contains(Slot));
         Assert.NotEqual(target, world.Master(1));
         world.Network.MendAll();
