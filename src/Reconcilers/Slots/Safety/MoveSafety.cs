@@ -51,7 +51,9 @@ public sealed record MoveSafety
     /// </summary>
     public static RuleResult? FindHold(ClusterView view, Member source, Member target) =>
         MoveKills.FindHold(view, source, target)
-        ?? ((FindAbsentReplica(view, target) ?? FindAbsentReplica(view, source)) is { } pod
+        ?? (FindAbsentReplicas(view, target)
+            .Concat(FindAbsentReplicas(view, source).Where(replica => !IsOnlineAt(source, replica)))
+            .FirstOrDefault() is { } pod
             ? RuleResult.Of(new Wait(
                 "Moving",
                 $"no key moves from {source} to {target} until {pod.Name} is a replica in sync, or has been unready "
@@ -70,11 +72,15 @@ public sealed record MoveSafety
     public static IEnumerable<Member> ReplicasOf(ClusterView view, Member master) =>
         view.ReplicasOf(master.Id).Where(replica => replica.Server.IsInSync && !replica.Pod.IsTerminating);
 
+    /// <summary>Whether a master reports a pod that does not answer the operator as its replica in sync.</summary>
+    static bool IsOnlineAt(Member master, PodObservation pod) => pod.Server is null
+        && master.Server.Info.Replicas.Any(replica => replica.Ip == pod.Address && replica.State == "online");
+
     /// <summary>
-    /// Returns a pod that should be in sync with this master soon, but is not. A second master of the shard is exempt,
-    /// as it can become a replica only after its slots and keys have moved.
+    /// Returns the pods that should be in sync with this master soon, but are not. A second master of the shard is
+    /// exempt, as it can become a replica only after its slots and keys have moved.
     /// </summary>
-    static PodObservation? FindAbsentReplica(ClusterView view, Member master) => (
+    static IEnumerable<PodObservation> FindAbsentReplicas(ClusterView view, Member master) =>
         from pod in view.Observation.PodsOf(master.Shard)
         where view.LeaderOf(master.Shard) == master && pod.Name != master.Pod.Name
         where pod is { IsTerminating: false, StartProblem: null } && pod.Ordinal < view.Spec.ServersPerShard
@@ -83,5 +89,5 @@ public sealed record MoveSafety
         where member is null
             || !(ServerHealth.IsInSyncWithItsShard(view, member)
                 || member.Server is { IsMaster: true } and ({ HoldsKeys: true } or { Slots.IsEmpty: false }))
-        select pod).FirstOrDefault();
+        select pod;
 }
