@@ -6,14 +6,17 @@ using StackExchange.Redis;
 namespace Slotwise.EndToEnd.Scaling;
 
 /// <summary>Keys that nobody touches while a cluster changes its shape: afterwards every one is there, unchanged, and no other.</summary>
-sealed class Dataset(TestCluster cluster, int keys) : IAsyncDisposable
+sealed class Dataset(TestCluster cluster, int keys, int valueSize = 100) : IAsyncDisposable
 {
     ConnectionMultiplexer? _redis;
 
     public async Task WriteAsync()
     {
         var database = await ConnectAsync();
-        await Task.WhenAll(Enumerable.Range(0, keys).Select(index => database.StringSetAsync(Key(index), Value(index))));
+        foreach (var batch in Enumerable.Range(0, keys).Chunk(10_000_000 / valueSize))
+        {
+            await Task.WhenAll(batch.Select(index => database.StringSetAsync(Key(index), Value(index))));
+        }
     }
 
     /// <summary>Asserts that every key is there, and that the masters hold nothing else.</summary>
@@ -51,7 +54,7 @@ sealed class Dataset(TestCluster cluster, int keys) : IAsyncDisposable
 
     static string Key(int index) => string.Create(CultureInfo.InvariantCulture, $"dataset:{index}");
 
-    static string Value(int index) => string.Create(CultureInfo.InvariantCulture, $"value {index} ").PadRight(100, '.');
+    string Value(int index) => string.Create(CultureInfo.InvariantCulture, $"value {index} ").PadRight(valueSize, '.');
 
     async Task<IDatabase> ConnectAsync()
     {
