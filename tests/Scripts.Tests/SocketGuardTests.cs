@@ -24,7 +24,8 @@ public sealed class SocketGuardTests
         var server = new GuardedServer(new("orders-0-0", "pod", new("127.0.0.1", port)), Limit, null, KillsForks: true);
         var shard = new GuardedShard(
             false, new("slotwise-operator", "password"), [server], null, false, new(Limit * 3 / 4, []));
-        var guard = new ShardGuard(0, shard, redis, TimeProvider.System, () => TimeSpan.Zero, () => { });
+        var guard = new ShardGuard(
+            0, shard, redis, TimeProvider.System, () => TimeSpan.Zero, () => { }, fault => Assert.Fail($"{fault}"));
         var guarding = guard.RunAsync();
 
         using var guest = Process.Start(
