@@ -25,6 +25,7 @@ public static class OpenSlots
     /// </summary>
     public static RuleResult Close(ClusterView view)
     {
+        UnacknowledgedCopies.Observe(view);
         var closed = new SlotGroups<Member>();
         var redirected = new SlotGroups<NeededMark>();
         var waits = new SlotGroups<string>();

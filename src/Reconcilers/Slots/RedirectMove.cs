@@ -35,6 +35,14 @@ public sealed record RedirectMove(ServerReference Server, SlotSet Slots, MemberR
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
+        if (IsOwner && await UnacknowledgedCopies.DeleteAsync(this, context, cancellationToken) is > 0 and var deleted)
+        {
+            return StepOutcome.Done(
+                "StaleKeysDeleted",
+                $"deleted {Plural.Of(deleted, "key")} that an interrupted transfer had left on {Peer}: clients use the "
+                + $"current keys on {Server}");
+        }
+
         RedisCommand[] commands =
         [
             .. IsOwner

@@ -179,12 +179,42 @@ sealed class KeyTransfer(
     async Task<IReadOnlyList<RespValue>> TransferAsync(
         List<ListedSlot> batches, bool isReplacing, CancellationToken cancellationToken)
     {
+        // A key that is sent again may leave the source, and the target's copy is then the only one.
+        move.Opened.Unacknowledged.Forget(sent => batches.Exists(batch =>
+            batch.Slot == sent.Slot && batch.Keys.Any(key => key.Name.SequenceEqual(sent.Name))));
         var timeout = Timeout(batches);
-        return await move.Source.Session.ExecuteAsync(
+        var replies = await move.Source.Session.ExecuteAsync(
             [.. batches.Select(batch => Migrate(batch, timeout, isReplacing))],
             timeout * batches.Count * 4,
             cancellationToken);
+        if (replies.Any(IsInterruption))
+        {
+            await RecordUnacknowledgedAsync(batches.Where((_, at) => IsInterruption(replies[at])), cancellationToken);
+        }
+
+        return replies;
     }
+
+    // The source has deleted those keys of an interrupted batch that the target did acknowledge.
+    async Task RecordUnacknowledgedAsync(IEnumerable<ListedSlot> batches, CancellationToken cancellationToken)
+    {
+        List<SentKey> keys =
+        [
+            .. from batch in batches
+               where move.Opened.Slots.Contains(batch.Slot)
+               from key in batch.Keys
+               select new SentKey(move.Target.Id, batch.Slot, key.Name),
+        ];
+        if (keys.Count > 0)
+        {
+            var types = await move.Source.Session.ExecuteAsync(
+                [.. keys.Select(key => new RedisCommand("TYPE", key.Name))], MaxTimeout, cancellationToken);
+            move.Opened.Unacknowledged.Add(
+                [.. keys.Where((_, at) => !types[at].IsError && types[at].AsText() != "none")]);
+        }
+    }
+
+    static bool IsInterruption(RespValue reply) => reply.ErrorCode == "IOERR";
 
     RedisCommand Migrate(ListedSlot batch, TimeSpan timeout, bool isReplacing) =>
         ServerCommands.Migrate(move.Target.Session.Endpoint, timeout, isReplacing, move.Credentials, batch.Keys.Select(key => key.Name));
@@ -211,7 +241,7 @@ sealed class KeyTransfer(
         var slots = SlotSet.Of(batch.Slot);
         var message = $"{move.Source.Session.Endpoint} could not send slot {batch.Slot} "
             + $"to {move.Target.Session.Endpoint}: {error}";
-        if (error.StartsWith("IOERR", StringComparison.Ordinal) || error.Contains("BUSYKEY ", StringComparison.Ordinal))
+        if (IsInterruption(reply) || error.Contains("BUSYKEY ", StringComparison.Ordinal))
         {
             // Keys that the target did not acknowledge are still at the source, and are sent again.
             if (++_interruptions >= MaxInterruptions)

@@ -17,6 +17,9 @@ public sealed class OpenedSlots
     /// <summary>The slots whose migration an operator has begun with an empty target, and not yet finished.</summary>
     public SlotSet Slots { get; private set; } = SlotSet.Empty;
 
+    /// <summary>The keys of these slots that may be on both sides.</summary>
+    public UnacknowledgedKeys Unacknowledged { get; } = new();
+
     /// <summary>Adds the slots that an earlier operator process has opened. Later calls do nothing.</summary>
     public void RecallOnce(Func<SlotSet> recorded)
     {
@@ -36,6 +39,8 @@ public sealed class OpenedSlots
         {
             Slots = Slots.Except(slots);
         }
+
+        Unacknowledged.Forget(key => slots.Contains(key.Slot));
     }
 
     /// <summary>Records slots whose migration is beginning and that have no keys on the target.</summary>

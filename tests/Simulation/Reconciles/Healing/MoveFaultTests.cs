@@ -131,6 +131,37 @@ public sealed class MoveFaultTests
         Assert.Contains(world.Events, line => IsDeletion(line) && line.Contains("1 key that", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void A_key_that_a_client_deletes_after_its_interrupted_transfer_stays_deleted_when_the_target_fails_over()
+    {
+        var world = Formed("redis:7.0");
+        var (move, key) = InterruptTransfer(world);
+        var other = KeysIn(move.Source, move.Open).First(one => one != key);
+        move.Target.Kill();
+
+        AssertFinishes(world, 4, Change(world, [key, other], away: move.Target));
+        Assert.Contains(world.Events, IsDeletion);
+    }
+
+    [Fact]
+    public void A_key_that_a_client_creates_anew_after_its_interrupted_transfer_is_kept_when_the_target_fails_over()
+    {
+        var world = Formed("redis:7.0");
+        var (move, key) = InterruptTransfer(world);
+
+        // The operator sees that the target is back, and the slot stays open while the source's replica is away.
+        var replica = world.Servers.Single(server => server.View.Master == move.Source);
+        world.HoldSync(replica);
+        world.Run(1);
+        Assert.Equal(RespValue.Integer(1), world.Ask(move.Source, new RedisCommand("DEL", key))[0]);
+        world.Ask(move.Target, new("ASKING"), new("SET", key, "changed"));
+        world.Wait(0.1);
+        move.Target.Kill();
+        world.HoldSync(replica, false);
+
+        AssertFinishes(world, 4, new(Deleted: "never written", Changed: key));
+    }
+
     /// <summary>Clients may have created the key anew, so that only the target has its earlier contents.</summary>
     [Fact]
     public void A_conflict_stays_if_somebody_closed_the_slot_on_the_source_even_after_the_operator_restarts()
