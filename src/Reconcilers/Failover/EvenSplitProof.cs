@@ -78,7 +78,7 @@ public sealed record EvenSplitProof(
         var objections = await Task.WhenAll(Survivors.Select(survivor => context.CheckAsync(
             survivor,
             [Clock],
-            (nodes, replies) => LostMasters.All(id => PingAgeOf(nodes.Find(id), Clock.Read(replies[0])) >= MinPingAge)
+            (nodes, replies) => LostMasters.All(id => nodes.Find(id)?.PingAgeAt(Clock.Read(replies[0])) >= MinPingAge)
                 ? null
                 : $"{survivor} is in contact with a lost master again",
             cancellationToken)));
@@ -89,7 +89,7 @@ public sealed record EvenSplitProof(
     /// Whether the observer's pings to an unreachable master are answered again, as when a partition has healed.
     /// </summary>
     public bool HasContactAgain(ClusterNodesTable nodes, RedisInfo observer) =>
-        LostMasters.Any(id => nodes.Find(id) is { } master && PingAgeOf(master, observer) < MinPingAge);
+        LostMasters.Any(id => nodes.Find(id) is { } master && master.PingAgeAt(observer) < MinPingAge);
 
     static EvenSplitProof? Find(ClusterView view)
     {
@@ -133,17 +133,12 @@ public sealed record EvenSplitProof(
         .. from member in view.Members
            from node in member.Server.NodeTable.Nodes
            where !node.IsInHandshake && view.Find(node.Id) is null
-           group (node, PingAgeOf(node, member.Server.Info)) by node.Id into entries
+           group (node, node.PingAgeAt(member.Server.Info)) by node.Id into entries
            where entries.Any(entry => !entry.node.Slots.IsEmpty)
                || ServerFate.Of(view, entries.Key).Exit != ExitCertainty.Proven
            from entry in entries
            select entry,
     ];
-
-    static TimeSpan PingAgeOf(ClusterNode? node, RedisInfo observer) =>
-        node is { PingSentMs: > 0 } and ({ IsPossiblyFailing: true } or { HasFailed: true })
-            ? TimeSpan.FromMilliseconds(observer.ClockMilliseconds - node.PingSentMs ?? 0)
-            : TimeSpan.Zero;
 
     /// <summary>
     /// Returns the longest cluster-node-timeout that any server may have. It exceeds the spec's while a large key

@@ -56,6 +56,11 @@ public sealed record ClusterNode
 
     public bool HasNoAddress => Has(ClusterNodeFlags.NoAddress);
 
+    /// <summary>How long the observer's ping to this server has gone unanswered; zero unless it is suspected.</summary>
+    public TimeSpan PingAgeAt(RedisInfo observer) => PingSentMs > 0 && (IsPossiblyFailing || HasFailed)
+        ? TimeSpan.FromMilliseconds(observer.ClockMilliseconds - PingSentMs ?? 0)
+        : TimeSpan.Zero;
+
     bool Has(ClusterNodeFlags flag) => (Flags & flag) != 0;
 }
 

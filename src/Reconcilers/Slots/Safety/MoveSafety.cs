@@ -10,8 +10,8 @@ namespace Slotwise.Reconcilers.Slots;
 public sealed record MoveSafety
 {
     /// <summary>
-    /// How long a move waits for a replica whose pod is unready. It then continues without it, as an open slot must not
-    /// stay open for as long as a node is down.
+    /// How long a move waits for a replica that is unready or silent. It then continues without it, as an open slot
+    /// must not stay open for as long as a node is down.
     /// </summary>
     static readonly TimeSpan ReplicaPatience = TimeSpan.FromMinutes(5);
 
@@ -57,7 +57,7 @@ public sealed record MoveSafety
             ? RuleResult.Of(new Wait(
                 "Moving",
                 $"no key moves from {source} to {target} until {pod.Name} is a replica in sync, or has been unready "
-                + $"for {ReplicaPatience.TotalMinutes:0} minutes",
+                + $"or silent for {ReplicaPatience.TotalMinutes:0} minutes",
                 view.GossipInterval)
             { IsLocal = true })
             : null);
@@ -76,6 +76,11 @@ public sealed record MoveSafety
     static bool IsOnlineAt(Member master, PodObservation pod) => pod.Server is null
         && master.Server.Info.Replicas.Any(replica => replica.Ip == pod.Address && replica.State == "online");
 
+    /// <summary>A pod that is cut off from the network can stay Ready, because its own node probes it.</summary>
+    static bool IsLongSilent(Member master, PodObservation pod) => pod.Server is null
+        && master.Server.NodeTable.Nodes.Any(node =>
+            node.Ip == pod.Address && node.PingAgeAt(master.Server.Info) > ReplicaPatience);
+
     /// <summary>
     /// Returns the pods that should be in sync with this master soon, but are not. A second master of the shard is
     /// exempt, as it can become a replica only after its slots and keys have moved.
@@ -84,7 +89,7 @@ public sealed record MoveSafety
         from pod in view.Observation.PodsOf(master.Shard)
         where view.LeaderOf(master.Shard) == master && pod.Name != master.Pod.Name
         where pod is { IsTerminating: false, StartProblem: null } && pod.Ordinal < view.Spec.ServersPerShard
-        where !(view.Observation.At - pod.UnreadySince > ReplicaPatience)
+        where !(view.Observation.At - pod.UnreadySince > ReplicaPatience) && !IsLongSilent(master, pod)
         let member = view.MembersOf(master.Shard).FirstOrDefault(one => one.Pod.Name == pod.Name)
         where member is null
             || !(ServerHealth.IsInSyncWithItsShard(view, member)

@@ -135,11 +135,11 @@ public sealed class OpenSlotTests
             world.Condition("Reconciling").Message,
             StringComparison.Ordinal);
 
-        // The successor has no replica, so the slot waits until its former master has been unready for five minutes.
+        // The successor has no replica, so the slot waits until its former master has been silent for five minutes.
         world.Run(20);
         Assert.True(owner.View.Slots.Contains(Slot));
-        world.ClockError = TimeSpan.FromMinutes(6);
-        world.RunUntil(() => world.Servers.Any(server => server != target && server.View.IsMaster && server.View.Slots.Contains(Slot)) && !owner.View.Slots.Contains(Slot));
+        world.Wait(300);
+        world.RunUntil(() => !owner.View.Slots.Contains(Slot));
         Assert.NotEqual(target, world.Master(1));
         world.Network.MendAll();
         world.Settle();
