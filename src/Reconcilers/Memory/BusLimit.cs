@@ -23,6 +23,9 @@ public sealed class BusLimit
     /// </summary>
     static readonly TimeSpan StaysLowFor = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long backlogs that no longer grow keep the limit low. A healthy publisher has such bursts.</summary>
+    static readonly TimeSpan DistrustedFor = TimeSpan.FromMinutes(1);
+
     /// <summary>How long a backlog counts as the cause of the holes that evicted keys have left.</summary>
     static readonly TimeSpan RememberedFor = TimeSpan.FromMinutes(1);
 
@@ -30,6 +33,7 @@ public sealed class BusLimit
     (TimeSpan Since, int Polls, long First, long Peak)? _series;
 
     TimeSpan? _stalledAt;
+    TimeSpan _grownAt;
     TimeSpan _backlogAt;
 
     /// <summary>The largest backlog in bytes since the links were last calm for a while.</summary>
@@ -63,7 +67,8 @@ public sealed class BusLimit
             : (now, 1, backlog, backlog);
         var isGrowing = _series is var (since, polls, first, peak)
             && now - since >= StallsAfter && polls >= PollsToStall && peak - first >= BusBuffers.MinLimit / 2;
-        _stalledAt = isGrowing || (backlog > 0 && IsStalled(now)) ? now : _stalledAt;
+        _grownAt = isGrowing ? now : _grownAt;
+        _stalledAt = isGrowing || (backlog > 0 && IsStalled(now) && now - _grownAt < DistrustedFor) ? now : _stalledAt;
         RecentBacklog = Math.Max(backlog, now - _backlogAt < RememberedFor ? RecentBacklog : 0);
         _backlogAt = backlog > 0 ? now : _backlogAt;
     }

@@ -464,6 +464,21 @@ public sealed class ShardPressureTests
     }
 
     [Fact]
+    public void Bursts_of_a_healthy_publisher_do_not_keep_the_bus_limit_low_after_a_stall()
+    {
+        _master.Keys = Configured * 0.95;
+        Run(1);
+        var usual = _master.BusLimit;
+        Run(3, () => _master.Bus += 0.3);
+        Assert.InRange(_master.BusLimit, 1, usual - 1);
+
+        var polls = 0;
+        Run(75, () => _master.Bus = ++polls % 2 * 1.9);
+
+        Assert.Equal(usual, _master.BusLimit);
+    }
+
+    [Fact]
     public void Holes_that_a_bus_backlog_has_left_are_not_reported_as_fragmentation()
     {
         Run(1);
