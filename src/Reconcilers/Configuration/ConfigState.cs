@@ -102,13 +102,14 @@ public sealed class ConfigState
         RedisConfig.RedirectsToHostnames(Wanted) && !RedisConfig.RedirectsToHostnames(File);
 
     /// <summary>
-    /// Whether redis.conf, as an earlier operator release wrote it, lacks maxmemory-clients, and the servers' default
-    /// for it is not recorded. Without that default, a rollback to that release would replace every pod to remove the
-    /// line once it is added.
+    /// The memory guard's limits that redis.conf, as an earlier operator release wrote it, lacks, and whose default of
+    /// 0 is not recorded. Without that default, a rollback to that release would replace every pod to remove the line
+    /// once it is added.
     /// </summary>
-    public bool LacksClientDefault =>
-        File?.ContainsKey(MemoryDefaults.ClientsDirective) == false
-        && !Learned.Defaults.ContainsKey(MemoryDefaults.ClientsDirective);
+    public IEnumerable<string> UnrecordedLimits =>
+        from name in (string[])[MemoryDefaults.ClientsDirective, BusBuffers.Directive]
+        where File?.ContainsKey(name) == false && !Learned.Defaults.ContainsKey(name)
+        select name;
 
     /// <summary>The directives in redis.conf; null if the file does not exist yet.</summary>
     public IReadOnlyDictionary<string, string>? File { get; }
@@ -222,7 +223,7 @@ public sealed class ConfigState
             || FencesFormerMaster();
 
         bool IsSetByMemoryGuard() => MemoryPolicy.Overrides(_view, member, name, value)
-            && !(name == MemoryDefaults.ClientsDirective && LacksClientDefault);
+            && !UnrecordedLimits.Contains(name);
 
         bool DelaysFullSyncs() =>
             name == FullSyncBlock.DelayDirective

@@ -64,10 +64,10 @@ public static class ConfigureRunningServers
             yield break;
         }
 
-        if (config.LacksClientDefault)
+        if (config.UnrecordedLimits.ToList() is [_, ..] limits)
         {
-            var learned = config.Learned.WithDefault(MemoryDefaults.ClientsDirective, "0");
-            yield return new RecordDirectives(map, learned, $"record the default of {MemoryDefaults.ClientsDirective}");
+            var learned = limits.Aggregate(config.Learned, (recorded, name) => recorded.WithDefault(name, "0"));
+            yield return new RecordDirectives(map, learned, $"record the default of {string.Join(" and ", limits)}");
             yield break;
         }
 
