@@ -36,7 +36,7 @@ public sealed class MoveSafetyTests
         Assert.True(result.Violation is null, result.Violation is null ? "" : FailureText.Write(result, result));
     }
 
-    static Scenario Draw(ulong seed)
+    internal static Scenario Draw(ulong seed)
     {
         var random = new Random((int)seed);
         return MoveMutants.Moving(

@@ -39,6 +39,7 @@ public sealed class ScenarioTests
         var drawn = ScenarioGenerator.Draw(FeatureWalk.FirstSeed, 2000)
             .Concat(ScenarioGenerator.Draw(CloudWalk.FirstSeed, 50))
             .Append(FullAndBusyTests.Draw(1))
+            .Append(MoveSafetyTests.Draw(1))
             .SelectMany(scenario => scenario.Incidents)
             .Select(incident => incident.What.Word);
 
