@@ -10,7 +10,13 @@ namespace Slotwise.Reconcilers.Rollout;
 static class SurplusUpdates
 {
     public static IEnumerable<int> Find(ClusterView view) => view.SurplusShards.Where(shard =>
-        MoveVersions.FindStuck(view).Any(move => move.Target.Shard == shard) || NeedsMoreMemory(view, shard));
+        MoveVersions.FindStuck(view).Any(move => move.Target.Shard == shard)
+        || NeedsMoreMemory(view, shard)
+        || NeedsOtherImage(view, shard));
+
+    /// <summary>Whether the shard's servers keep crashing during moves, and the spec has another image.</summary>
+    static bool NeedsOtherImage(ClusterView view, int shard) =>
+        MoveKill.Annotation.Read(view.StatefulSet(shard)) is { Count: > 1 } kill && kill.Image != view.Spec.Image;
 
     /// <summary>Whether the spec has a higher memory limit, and the shard's own is too low to send its keys.</summary>
     static bool NeedsMoreMemory(ClusterView view, int shard)

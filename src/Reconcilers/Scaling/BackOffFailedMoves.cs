@@ -71,7 +71,8 @@ public static class BackOffFailedMoves
     /// Whether the job only lost its connection, or was cancelled on its target, as for a replica that fell behind.
     /// </summary>
     static bool WasInterrupted(List<SlotMoveJob> jobs, SlotMoveJob failure) =>
-        failure.HasLostConnection || jobs.Exists(job => job.Id == failure.Id && job.State == SlotMoveJobState.Cancelled);
+        failure.HasLostConnection
+        || jobs.Exists(job => job.Id == failure.Id && job.State == SlotMoveJobState.Cancelled);
 
     /// <summary>
     /// Whether a slot migration job failed during the current scaling or rebalance, and is not recorded yet. Servers

@@ -110,7 +110,7 @@ public static class RebalanceSlots
             return RuleResult.Of(unstable);
         }
 
-        if (MoveSafety.FindHold(view, source, target) is { } hold)
+        if (MoveSafety.FindHold(view, source, target, isResumed: false) is { } hold)
         {
             return hold;
         }

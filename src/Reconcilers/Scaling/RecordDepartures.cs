@@ -21,8 +21,10 @@ static class RecordDepartures
             .Select(move => (From: plan.Holders[move.From], To: plan.Holders[move.To], move.Slots))
             .ToList();
 
-        // The keys of a slot that returns to a shard, as after a revert, are not left over from its departure.
-        var arrivals = moves.Where(move => move.From.Shard != move.To.Shard).ToLookup(move => move.To.Shard);
+        // The keys of a slot that returns to a shard, as after a revert, are not left over from its departure. But the
+        // record stays until the copies that it proves outdated are gone, and no slot moves before that.
+        var arrivals = moves.Where(move => move.From.Shard != move.To.Shard && HasNoStrayKeys(view))
+            .ToLookup(move => move.To.Shard);
         var departures = Departure.All(view).Select(departure => departure with
         {
             Slots = departure.Slots.Except(SlotSet.UnionOf(arrivals[departure.Shard].Select(move => move.Slots))),
@@ -51,8 +53,10 @@ static class RecordDepartures
 
     /// <summary>Whether all servers answer, and no master has keys in slots of others.</summary>
     static bool HasNoCopies(ClusterView view) =>
-        view is { Unreachable.Count: 0, Observation: { StrayKeys.Count: 0, UnsearchedMasters.Count: 0 } }
-        && !view.Masters.Any(master => master.Server.IsMovingSlots);
+        view.Unreachable.Count == 0 && HasNoStrayKeys(view) && !view.Masters.Any(master => master.Server.IsMovingSlots);
+
+    static bool HasNoStrayKeys(ClusterView view) =>
+        view.Observation is { StrayKeys.Count: 0, UnsearchedMasters.Count: 0 };
 
     /// <summary>
     /// Returns what must stay recorded for a shard whose slots have left; null once its replicas have replicated that.

@@ -77,19 +77,27 @@ public static class OpenSlots
             if ((SettleEpochs.FindUnsettled(view, source) ?? AwaitFormerTarget(view, target, slots)) is { } wait)
             {
                 waits.Add(wait);
+                continue;
             }
-            else if (MoveSafety.FindHold(view, source, target) is { } hold)
+
+            // No hold applies to slots whose keys have all arrived. A former target could claim them when it returns.
+            var hold = MoveSafety.FindHold(view, source, target, isResumed: true);
+            var ready = hold is null
+                ? slots
+                : SlotSet.Of([.. slots.Where(slot => !KeyHolders.Of(view, slot).Members.Contains(source))]);
+            if (hold is not null && ready.Count < slots.Count)
             {
                 waits.AddRange(hold.Waits);
                 refusals.AddRange(hold.Refusals);
             }
-            else if (view.StatefulSet(source.Shard) is { } set)
+
+            if (!ready.IsEmpty && view.StatefulSet(source.Shard) is { } set)
             {
                 var others = view.Members.Except([source, target]).Select(member => member.MemberRef);
                 steps.Add(new MoveSlots(
                     source.MemberRef,
                     target.MemberRef,
-                    slots,
+                    ready,
                     SlotMoveMethod.SetSlot,
                     [.. others],
                     ObjectReference.Of(set))

@@ -61,10 +61,12 @@ public static class StaleCopies
         // A server forgets replication IDs when it restarts, or after an hour without replicas. The record remains.
         var arriving = Departure.SlotsOf(view, departure => departure.Shard != holder.Shard).Except(departed);
 
-        // A shard has two masters if a target was cut off. Each has the current keys of the slots that it owns.
+        // A shard has two masters if a target was cut off. Each has the current keys of the slots that it owns, unless
+        // clients were sent to the successor for them. Only Valkey's replicas import slots without being told to.
         if (owner.Shard == holder.Shard)
         {
-            return IsBranchOf(holder, owner) ? SlotSet.Full
+            var redirected = holder.Server.Info.IsValkey ? SlotSet.Empty : imported;
+            return IsBranchOf(holder, owner) ? redirected.Complement()
                 : IsBranchOf(owner, holder) ? imported.Union(arriving)
                 : arriving;
         }

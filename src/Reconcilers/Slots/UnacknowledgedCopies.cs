@@ -22,7 +22,7 @@ static class UnacknowledgedCopies
         }
     }
 
-    /// <summary>Returns the number of deleted copies. There is one attempt, as clients wait for the redirection.</summary>
+    /// <summary>Returns the number of deleted copies. It tries only once, as clients wait meanwhile.</summary>
     public static async Task<int> DeleteAsync(RedirectMove move, StepContext context, CancellationToken token)
     {
         var keys = move.Opened.Unacknowledged.Keys.Where(key => move.Slots.Contains(key.Slot)).ToList();
@@ -40,8 +40,9 @@ static class UnacknowledgedCopies
             return 0;
         }
 
-        RedisCommand[] commands = [.. keys.SelectMany(key => new[] { Asking, new("UNLINK", key.Name) })];
-        var (replies, _) = await context.ExecuteAsync(move.Peer.Server, Check, commands, token);
+        var replies = await GuardPermissions.SendAsync(
+            commands => context.ExecuteAsync(move.Peer.Server, Check, commands, token),
+            [.. keys.SelectMany(key => new[] { Asking, new("UNLINK", key.Name) })]);
         return replies?.Count(reply => reply == RespValue.Integer(1)) ?? 0;
 
         string? Check(ClusterNodesTable nodes) =>

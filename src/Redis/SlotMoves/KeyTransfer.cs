@@ -140,7 +140,11 @@ sealed class KeyTransfer(
         }
 
         headroom.RecordSent(Bytes - bytesBefore);
-        var sent = Keys > keysBefore ? SlotSet.Of([.. batches.Select(batch => batch.Slot)]) : SlotSet.Empty;
+
+        // The source has deleted the acknowledged keys of an interrupted batch too.
+        var sent = Keys > keysBefore || replies.Any(IsInterruption)
+            ? SlotSet.Of([.. batches.Select(batch => batch.Slot)])
+            : SlotSet.Empty;
         if (await replicas.AwaitAsync(sent, Bytes - bytesBefore, cancellationToken))
         {
             await _limits.RestoreAsync(cancellationToken);

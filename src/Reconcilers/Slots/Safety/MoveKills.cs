@@ -1,5 +1,6 @@
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Redis.SlotMoves;
@@ -36,7 +37,8 @@ public static class MoveKills
     }
 
     /// <summary>Returns the wait or refusal that a kill puts on a move between two masters; null for none.</summary>
-    public static RuleResult? FindHold(ClusterView view, Member source, Member target)
+    /// <param name="isResumed">Whether the slots are open already.</param>
+    public static RuleResult? FindHold(ClusterView view, Member source, Member target, bool isResumed)
     {
         foreach (var shard in (int[])[source.Shard, target.Shard])
         {
@@ -45,7 +47,10 @@ public static class MoveKills
                 continue;
             }
 
-            if (kill.CountFor(view) > 1 && kill.MayRecur(view, shard))
+            // An update, such as the remedy below, replaces no pod while slots are open. So they get one more attempt.
+            var holdsUpdate =
+                isResumed && RolloutState.Of(view).Shards.Any(one => one.Shard == shard && one.NeedsUpdate);
+            if (kill.CountFor(view) > (holdsUpdate ? 2 : 1) && kill.MayRecur(view, shard))
             {
                 return RuleResult.Refuse(
                     "MoveKilledServer",

@@ -49,15 +49,16 @@ public sealed record MoveSafety
     /// there to receive the keys. The source needs its replicas too, as it may be the last copy after a failover that
     /// the move has caused.
     /// </summary>
-    public static RuleResult? FindHold(ClusterView view, Member source, Member target) =>
-        MoveKills.FindHold(view, source, target)
+    /// <param name="isResumed">Whether the slots are open already.</param>
+    public static RuleResult? FindHold(ClusterView view, Member source, Member target, bool isResumed) =>
+        MoveKills.FindHold(view, source, target, isResumed)
         ?? (FindAbsentReplicas(view, target)
             .Concat(FindAbsentReplicas(view, source).Where(replica => !IsOnlineAt(source, replica)))
             .FirstOrDefault() is { } pod
             ? RuleResult.Of(new Wait(
                 "Moving",
                 $"no key moves from {source} to {target} until {pod.Name} is a replica in sync, or has been unready "
-                + $"or silent for {ReplicaPatience.TotalMinutes:0} minutes",
+                + $"or cut off from its master for {ReplicaPatience.TotalMinutes:0} minutes",
                 view.GossipInterval)
             { IsLocal = true })
             : null);
@@ -77,9 +78,9 @@ public sealed record MoveSafety
         && master.Server.Info.Replicas.Any(replica => replica.Ip == pod.Address && replica.State == "online");
 
     /// <summary>A pod that is cut off from the network can stay Ready, because its own node probes it.</summary>
-    static bool IsLongSilent(Member master, PodObservation pod) => pod.Server is null
+    static bool IsLongSilent(ClusterView view, Member master, PodObservation pod) => pod.Server is null
         && master.Server.NodeTable.Nodes.Any(node =>
-            node.Ip == pod.Address && node.PingAgeAt(master.Server.Info) > ReplicaPatience);
+            node.PingAgeAt(master.Server.Info) > ReplicaPatience && MissingServers.PodOf(view, node.Id) == pod.Name);
 
     /// <summary>
     /// Returns the pods that should be in sync with this master soon, but are not. A second master of the shard is
@@ -89,7 +90,7 @@ public sealed record MoveSafety
         from pod in view.Observation.PodsOf(master.Shard)
         where view.LeaderOf(master.Shard) == master && pod.Name != master.Pod.Name
         where pod is { IsTerminating: false, StartProblem: null } && pod.Ordinal < view.Spec.ServersPerShard
-        where !(view.Observation.At - pod.UnreadySince > ReplicaPatience) && !IsLongSilent(master, pod)
+        where !(view.Observation.At - pod.UnreadySince > ReplicaPatience) && !IsLongSilent(view, master, pod)
         let member = view.MembersOf(master.Shard).FirstOrDefault(one => one.Pod.Name == pod.Name)
         where member is null
             || !(ServerHealth.IsInSyncWithItsShard(view, member)

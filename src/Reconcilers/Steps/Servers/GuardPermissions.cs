@@ -6,6 +6,21 @@ namespace Slotwise.Reconcilers.Steps;
 /// </summary>
 static class GuardPermissions
 {
+    /// <summary>Sends commands that may be repeated, and sends them again if a permission had to be granted.</summary>
+    public static async Task<IReadOnlyList<RespValue>?> SendAsync(
+        Func<IReadOnlyList<RedisCommand>, Task<(IReadOnlyList<RespValue>? Replies, string Reason)>> send,
+        IReadOnlyList<RedisCommand> commands)
+    {
+        var (replies, _) = await send(commands);
+        if (replies?.Any(reply => reply.ErrorCode == "NOPERM") != true)
+        {
+            return replies;
+        }
+
+        await GrantAsync(async command => (await send([command])).Replies);
+        return (await send(commands)).Replies;
+    }
+
     public static async Task GrantAsync(Func<RedisCommand, Task<IReadOnlyList<RespValue>?>> send)
     {
         // Under the operator's first release, its ACL user may not modify itself, but may reload the ACL file.

@@ -23,17 +23,7 @@ public sealed class MoveFaultTests
         string image, int shards, string fault)
     {
         var world = Formed(image);
-        var move = Interrupt(world, shards, move =>
-        {
-            if (fault == "freeze")
-            {
-                world.Hang(move.Target);
-            }
-            else
-            {
-                world.CutOff(move.Target);
-            }
-        });
+        var move = Interrupt(world, shards, move => Strike(world, move.Target, fault));
         var arrived = KeysIn(move.Target, move.Open);
         OutlastPatience(world, move.Target);
         var changes = Change(world, arrived, away: move.Target);
@@ -55,6 +45,67 @@ public sealed class MoveFaultTests
 
         AssertFinishes(world, shards, changes);
         Assert.True(image != "redis:7.0" || fault == "freeze" || world.Events.Exists(IsDeletion));
+    }
+
+    /// <summary>No other server learns that the target has taken the slots, until it returns and claims them.</summary>
+    [Theory]
+    [InlineData(2, "cut", 1)]
+    [InlineData(2, "cut", 2)]
+    [InlineData(2, "cut", 3)]
+    [InlineData(2, "freeze", 1)]
+    [InlineData(2, "freeze", 2)]
+    [InlineData(2, "freeze", 3)]
+    [InlineData(4, "cut", 2)]
+    [InlineData(4, "cut", 3)]
+    [InlineData(4, "freeze", 2)]
+    [InlineData(4, "freeze", 3)]
+    public void A_target_returns_that_failed_just_as_it_took_its_slots(int shards, string fault, int group)
+    {
+        var world = Formed("redis:7.0");
+        var (groups, arrived) = (new List<SlotSet>(), new List<string>());
+        ServerProcess? target = null;
+        world.Writing = () =>
+        {
+            if (target is null && world.Commands is [.., var seen] && seen.Command.ArgumentText(3) == "NODE"
+                && seen.Process.View.OpenSlots.Importing is var open && !groups.Exists(open.Overlaps)
+                && (arrived = KeysIn(seen.Process, open)).Count > 2)
+            {
+                groups.Add(open);
+                if (groups.Count == group)
+                {
+                    Strike(world, target = seen.Process, fault);
+                }
+            }
+        };
+        world.Change(spec => spec with { Shards = shards });
+        world.RunUntil(() => target is not null, within: 120);
+        world.Run(30);
+        var changes = Change(world, arrived, away: target!);
+
+        world.Hang(target!, false);
+        world.Network.MendAll();
+
+        AssertFinishes(world, shards, changes);
+    }
+
+    [Fact]
+    public void A_revert_does_not_keep_the_copies_on_a_promoted_replica_from_being_deleted()
+    {
+        var world = Formed("redis:7.0");
+        var (source, replica) = (world.Master(2), world.Replica(2));
+        var (owned, keys) = (source.View.Slots, KeysIn(source, source.View.Slots));
+        world.Network.Cut(source.Address, replica.Address);
+        world.Change(spec => spec with { Shards = 4 });
+        world.RunUntil(() => source.View.Slots.Count < owned.Count - 1000);
+        world.Wait(0.5);
+        var changes = Change(world, keys.FindAll(key => !source.View.Slots.Contains(SlotHash.Of(key))), away: source);
+
+        world.Change(spec => spec with { Shards = 3 });
+        source.Kill();
+        world.WaitUntil(() => replica.View.IsMaster);
+        world.Network.MendAll();
+
+        AssertFinishes(world, 3, changes);
     }
 
     [Theory]
@@ -258,6 +309,18 @@ public sealed class MoveFaultTests
         world.Change(spec => spec with { Shards = shards });
         world.RunUntil(() => move is not null, within: 120);
         return move!;
+    }
+
+    static void Strike(ClusterCase world, ServerProcess server, string fault)
+    {
+        if (fault == "freeze")
+        {
+            world.Hang(server);
+        }
+        else
+        {
+            world.CutOff(server);
+        }
     }
 
     /// <summary>A key arrives, but the source does not learn that. A client then changes it there.</summary>

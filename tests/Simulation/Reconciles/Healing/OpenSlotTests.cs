@@ -122,6 +122,7 @@ public sealed class OpenSlotTests
     {
         var world = ClusterCase.Formed();
         var (owner, target) = (world.Master(0), world.Master(1));
+        world.Write(owner, world.NewKey(Slot));
         Open(world);
         world.Write(target, world.NewKey(Slot));
         world.Wait(0.1);

@@ -154,8 +154,10 @@ public sealed class MoveMemoryTests
     }
 
     /// <summary>A kill for another reason looks the same, and must not stop a move of small keys.</summary>
-    [Fact]
-    public void Small_keys_move_after_one_kill_once_the_replica_is_in_sync_and_not_after_two()
+    [Theory]
+    [InlineData("revert")]
+    [InlineData("image")]
+    public void Small_keys_move_after_one_kill_once_the_replica_is_in_sync_and_not_after_two(string remedy)
     {
         var world = Formed("redis:7.0");
         var (kills, wasAlone) = (0, false);
@@ -180,11 +182,11 @@ public sealed class MoveMemoryTests
         Assert.Equal((2, false), (kills, wasAlone));
         Assert.DoesNotContain(world.Commands, seen => seen.Command.Name == "MIGRATE");
 
-        world.Change(spec => spec with { Shards = 2 });
+        world.Change(spec => remedy == "revert" ? spec with { Shards = 2 } : spec with { Image = "redis:7.2" });
         world.Settle();
 
-        world.AssertWhole(2, 1);
-        Assert.Null(world.Note("orders-1", MoveKill.Annotation.Name));
+        world.AssertWhole(remedy == "revert" ? 2 : 1, 1);
+        Assert.True(remedy != "revert" || world.Note("orders-1", MoveKill.Annotation.Name) is null);
     }
 
     static ClusterCase Formed(string image, bool hasVolumes = false) => ClusterCase.Formed(2, keys: 40, change: spec =>
