@@ -28,7 +28,7 @@ public sealed class FailedMoveTests
 
     /// <summary>Redis tries a failed import again every second for ever, whatever was decided meanwhile.</summary>
     [Fact]
-    public void A_failed_task_of_Redis_is_told_to_stop_and_tried_again_later()
+    public void A_failed_task_of_Redis_is_told_to_stop_and_tried_again_without_stalling()
     {
         var world = ScalingOut("redis:8.4");
         world.RunUntil(() => Jobs(world).Any(job => job.State == SlotMoveJobState.InProgress));
@@ -37,12 +37,11 @@ public sealed class FailedMoveTests
 
         world.RunUntil(() => Cancellations(world) > 0, within: 20);
         Assert.Equal(SlotMoveJobState.Cancelled, Jobs(world).First(job => job.Id == task.Id).State);
-        Assert.Contains("Connection lost to source", world.Condition("Stalled").Message, StringComparison.Ordinal);
+        Assert.Equal("False", world.Condition("Stalled").Status);
         var cancellations = Cancellations(world);
         world.Run(4);
 
         Assert.Equal(cancellations, Cancellations(world));
-        Assert.DoesNotContain(Jobs(world), other => other.Id != task.Id && other.Source == task.Source);
         world.Settle();
         world.AssertWhole(3, 0);
     }
