@@ -87,15 +87,15 @@ public sealed class BalanceTests
     {
         var tenants = By(RebalanceMeasure.Memory);
         tenants.Draw(1, 20, 20, 20);
-        tenants.Set(16000, 100 * Tenants.Mega, keys: 1);
+        tenants.Set(16000, 60 * Tenants.Mega, keys: 1);
 
         tenants.World.Run(250);
 
         Assert.Equal(tenants.World.Master(2), tenants.World.OwnerOf(16000));
         Assert.Contains("share: slot 16000", tenants.World.Condition("Skewed").Message);
         Assert.Contains(
-            Diagnose(tenants), one => one.HashTag == SlotTags.Of(16000) && one.Problem.Contains("have 100"));
-        Assert.Contains(tenants.Foresee(shards: 2).Remarks, remark => remark.Contains("may wait for 4 s"));
+            Diagnose(tenants), one => one.HashTag == SlotTags.Of(16000) && one.Problem.Contains("have 60"));
+        Assert.Contains(tenants.Foresee(shards: 2).Remarks, remark => remark.Contains("may wait for 2 s"));
         tenants.AssertRests();
     }
 
