@@ -23,7 +23,7 @@ public sealed class BusLimit
     /// </summary>
     static readonly TimeSpan StaysLowFor = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long backlogs that no longer grow keep the limit low. A healthy publisher has such bursts.</summary>
+    /// <summary>How long backlogs that do not grow keep the limit low, as a healthy publisher has them too.</summary>
     static readonly TimeSpan DistrustedFor = TimeSpan.FromMinutes(1);
 
     /// <summary>How long a backlog counts as the cause of the holes that evicted keys have left.</summary>

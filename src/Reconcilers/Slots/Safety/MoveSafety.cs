@@ -15,6 +15,12 @@ public sealed record MoveSafety
     /// </summary>
     static readonly TimeSpan ReplicaPatience = TimeSpan.FromMinutes(5);
 
+    /// <summary>
+    /// How long open slots wait for a replica of their source: enough for a kubelet to report a kill. The target
+    /// ignores gossip about slots that it imports, and sends their clients to a failed source until the move continues.
+    /// </summary>
+    static readonly TimeSpan KillReportDelay = TimeSpan.FromSeconds(15);
+
     public static MoveSafety None => new();
 
     public long? SourceLimit { get; init; }
@@ -52,16 +58,8 @@ public sealed record MoveSafety
     /// <param name="isResumed">Whether the slots are open already.</param>
     public static RuleResult? FindHold(ClusterView view, Member source, Member target, bool isResumed) =>
         MoveKills.FindHold(view, source, target, isResumed)
-        ?? (FindAbsentReplicas(view, target)
-            .Concat(FindAbsentReplicas(view, source).Where(replica => !IsOnlineAt(source, replica)))
-            .FirstOrDefault() is { } pod
-            ? RuleResult.Of(new Wait(
-                "Moving",
-                $"no key moves from {source} to {target} until {pod.Name} is a replica in sync, or has been unready "
-                + $"or cut off from its master for {ReplicaPatience.TotalMinutes:0} minutes",
-                view.GossipInterval)
-            { IsLocal = true })
-            : null);
+        ?? AwaitReplica(view, target, ReplicaPatience, _ => true)
+        ?? AwaitReplica(view, source, isResumed ? KillReportDelay : ReplicaPatience, pod => !IsOnlineAt(source, pod));
 
     /// <summary>Whether a slot has a known key that must not move key by key, so that it cannot be finished.</summary>
     public static bool HasUnmovableKey(ClusterView view, Member source, Member target, int slot) =>
@@ -73,14 +71,23 @@ public sealed record MoveSafety
     public static IEnumerable<Member> ReplicasOf(ClusterView view, Member master) =>
         view.ReplicasOf(master.Id).Where(replica => replica.Server.IsInSync && !replica.Pod.IsTerminating);
 
+    static RuleResult? AwaitReplica(
+        ClusterView view, Member master, TimeSpan patience, Func<PodObservation, bool> isNeeded) => (
+        from pod in FindAbsentReplicas(view, master)
+        where isNeeded(pod) && !HasBeenAwayFor(view, master, pod, patience)
+        let message = $"no key moves from or to {master} until {pod.Name} is a replica in sync, or has been unready or "
+            + $"cut off from its master for {patience.TotalSeconds:0} s"
+        select RuleResult.Of(new Wait("Moving", message, view.GossipInterval) { IsLocal = true })).FirstOrDefault();
+
     /// <summary>Whether a master reports a pod that does not answer the operator as its replica in sync.</summary>
     static bool IsOnlineAt(Member master, PodObservation pod) => pod.Server is null
         && master.Server.Info.Replicas.Any(replica => replica.Ip == pod.Address && replica.State == "online");
 
     /// <summary>A pod that is cut off from the network can stay Ready, because its own node probes it.</summary>
-    static bool IsLongSilent(ClusterView view, Member master, PodObservation pod) => pod.Server is null
-        && master.Server.NodeTable.Nodes.Any(node =>
-            node.PingAgeAt(master.Server.Info) > ReplicaPatience && MissingServers.PodOf(view, node.Id) == pod.Name);
+    static bool HasBeenAwayFor(ClusterView view, Member master, PodObservation pod, TimeSpan time) =>
+        view.Observation.At - pod.UnreadySince > time
+        || (pod.Server is null && master.Server.NodeTable.Nodes.Any(node =>
+            node.PingAgeAt(master.Server.Info) > time && MissingServers.PodOf(view, node.Id) == pod.Name));
 
     /// <summary>
     /// Returns the pods that should be in sync with this master soon, but are not. A second master of the shard is
@@ -90,7 +97,6 @@ public sealed record MoveSafety
         from pod in view.Observation.PodsOf(master.Shard)
         where view.LeaderOf(master.Shard) == master && pod.Name != master.Pod.Name
         where pod is { IsTerminating: false, StartProblem: null } && pod.Ordinal < view.Spec.ServersPerShard
-        where !(view.Observation.At - pod.UnreadySince > ReplicaPatience) && !IsLongSilent(view, master, pod)
         let member = view.MembersOf(master.Shard).FirstOrDefault(one => one.Pod.Name == pod.Name)
         where member is null
             || !(ServerHealth.IsInSyncWithItsShard(view, member)

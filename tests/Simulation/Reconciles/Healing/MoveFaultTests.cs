@@ -124,6 +124,18 @@ public sealed class MoveFaultTests
         AssertFinishes(world, shards, changes);
     }
 
+    /// <summary>An importing master ignores gossip about the open slots, and would send their clients there.</summary>
+    [Fact]
+    public void The_target_soon_stops_naming_a_source_that_stays_cut_off()
+    {
+        var world = Formed("redis:7.0");
+        var move = Interrupt(world, shards: 4, move => world.CutOff(move.Source));
+
+        world.RunUntil(() => move.Target.View.OpenSlots.Importing.IsEmpty, within: 40);
+
+        world.AssertNoKeyLost();
+    }
+
     /// <summary>In the last case the move is over, and the operator has reported that, before the source dies.</summary>
     [Theory]
     [InlineData("redis:7.0", 4, false)]
