@@ -78,8 +78,16 @@ public static class StaleCopies
             : Departure.SlotsOf(view, departure => departure.Shard == holder.Shard && !departure.IsFrom(holder));
 
         // A target that has been replaced has missed all later writes to the slots that it was importing.
-        return view.MembersOf(holder.Shard).FirstOrDefault(other => HasAllSlotsOf(view, other, holder)) is { } successor
-            ? left.Union(IsBranchOf(successor, holder) ? imported : imported.Intersect(arriving))
+        var shard = view.MembersOf(holder.Shard).ToList();
+        if (shard.Find(other => HasAllSlotsOf(view, other, holder)) is { } successor)
+        {
+            return left.Union(IsBranchOf(successor, holder) ? imported : imported.Intersect(arriving));
+        }
+
+        // If it has kept some slots, new keys may have moved to it since. Their source would then still redirect
+        // clients there, unless it has failed over too.
+        return shard.Exists(other => IsBranchOf(other, holder))
+            ? left.Union(imported.Intersect(Departure.SlotsOf(view, departure => departure.IsFrom(owner))))
             : left;
     }
 

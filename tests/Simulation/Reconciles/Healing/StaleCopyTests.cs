@@ -1,3 +1,4 @@
+using Slotwise.Kubernetes.Models;
 using Slotwise.Redis;
 using Slotwise.Simulation.Redis.Server;
 
@@ -48,6 +49,30 @@ public sealed class StaleCopyTests
         Assert.Equal(RespValue.Text("newer"), world.Ask(world.OwnerOf(Slot), new RedisCommand("GET", Key(1)))[0]);
         Assert.Contains("deleted 600 keys", Assert.Single(world.Events, IsDeletion), StringComparison.Ordinal);
         Assert.DoesNotContain(world.Events, line => line.Contains("StrayKeys", StringComparison.Ordinal));
+    }
+
+    /// <summary>
+    /// The former master has kept a slot, and still imports another, which was closed on its source meanwhile. If that
+    /// source has failed over, it may have lost its mark instead, and the key may be the only copy.
+    /// </summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_import_of_the_former_master_is_deleted_unless_its_source_has_failed_over(bool hasFailedOver)
+    {
+        var (world, former, _) = Partitioned();
+        var (source, key) = (world.Master(0), $"{SlotTags.Of(Slot + 1)}:imported");
+        var info = ServerCommands.Info("replication");
+        var history = hasFailedOver ? new string('a', 40) : info.Read(world.Ask(source, info)[0]).ReplicationId;
+        world.Patch<V1StatefulSet>(
+            "orders-0", $$"""{"metadata":{"annotations":{"slotwise.dev/departures":"0 {{history}} {{Slot + 1}}"} } }""");
+        world.Tell(former, "CLUSTER", "SETSLOT", Slot + 1, "IMPORTING", source.View.Id);
+        world.Ask(former, new("ASKING"), new("SET", key, "imported"));
+
+        world.Settle(within: 200);
+
+        world.AssertShape(3, 1);
+        Assert.Equal(hasFailedOver, world.Servers.Any(server => server.View.Keys.TryGet(key, out _)));
     }
 
     [Fact]
