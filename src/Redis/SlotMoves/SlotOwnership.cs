@@ -41,17 +41,52 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
 
     /// <summary>
     /// Makes the target the owner, and returns the slots that it rejected. Each SETSLOT NODE is broadcast, which costs
-    /// every server 20 microseconds: 4 s of CPU time for 4096 slots and 50 servers. So the first slot raises the epoch,
-    /// the others are added without a broadcast, and the last announces all. One transaction keeps outdated claims from
-    /// spreading. Valkey gets single SETSLOTs, as its replicas confirm each one, which is worth the cost.
+    /// every server 20 microseconds: 4 s of CPU time for 4096 slots and 50 servers. So one transaction raises the epoch
+    /// and adds the slots without a broadcast, which also keeps outdated claims from spreading. The last slot announces
+    /// all. If the transaction fails, the slots are assigned one by one, so that each gets its own error.
     /// </summary>
+    /// <remarks>
+    /// Valkey's replicas execute SETSLOT NODE before their master. If they get its gossip meanwhile, and it then fails,
+    /// they return the slot to the source and delete its keys. So that command must be rare, and never run in parallel.
+    /// </remarks>
     public async Task<(SlotSet Slots, string Error)> AssignOnTargetAsync(
-        SlotSet slots, CancellationToken cancellationToken) =>
-        slots.Count > 2 && !isTargetValkey && await AssignInTransactionAsync(slots, cancellationToken)
+        SlotSet slots, CancellationToken cancellationToken)
+    {
+        if (isTargetValkey && slots.Count > 1)
+        {
+            // SETSLOT waits for the replicas, which it cannot do in a transaction.
+            var (last, unannounced) = (slots.Take(1), slots.Except(slots.Take(1)));
+            var isTaken = await TransactAsync([ClusterCommands.BumpEpoch, .. Claim(unannounced)], cancellationToken);
+            return await AssignAsync(move.Target, isTaken ? last : slots, cancellationToken);
+        }
+
+        return !isTargetValkey && slots.Count > 2 && await TransactAsync(AssignOnRedis(slots), cancellationToken)
             ? (SlotSet.Empty, "")
             : await AssignAsync(move.Target, slots, cancellationToken);
+    }
 
-    async Task<bool> AssignInTransactionAsync(SlotSet slots, CancellationToken cancellationToken)
+    static RedisCommand[] Claim(SlotSet slots) =>
+        [ClusterCommands.DelSlotsRange(slots), ClusterCommands.AddSlotsRange(slots)];
+
+    RedisCommand[] AssignOnRedis(SlotSet slots)
+    {
+        var first = slots.NextSlot(0);
+        var last = slots.NextSlot(first + 1);
+        var unannounced = slots.Except(SlotSet.Of(first, last));
+        return
+        [
+            ClusterCommands.SetSlotNode(first, move.Target.Id),
+            .. Claim(unannounced),
+
+            // These are no-ops. The archiver (SlotAccount) counts CLUSTER SETSLOT calls to detect migrations, and
+            // expects a final one for each slot.
+            .. Enumerable.Repeat(ClusterCommands.SetSlotStable(first), unannounced.Count - 1),
+            ClusterCommands.SetSlotNode(last, move.Target.Id),
+        ];
+    }
+
+    /// <summary>Runs commands on the target in a transaction, and returns whether all have succeeded.</summary>
+    async Task<bool> TransactAsync(RedisCommand[] commands, CancellationToken cancellationToken)
     {
         // Check the role: unlike SETSLOT, DELSLOTSRANGE and ADDSLOTSRANGE also succeed on a replica.
         var replies = await SendAsync(move.Target, [Role, Multi], cancellationToken);
@@ -66,26 +101,10 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
             return false;
         }
 
-        var first = slots.NextSlot(0);
-        var last = slots.NextSlot(first + 1);
-        var unannounced = slots.Except(SlotSet.Of(first, last));
-        replies = await SendAsync(
-            move.Target,
-            [
-                ClusterCommands.SetSlotNode(first, move.Target.Id),
-                ClusterCommands.DelSlotsRange(unannounced),
-                ClusterCommands.AddSlotsRange(unannounced),
-
-                // These are no-ops. The archiver (SlotAccount) counts CLUSTER SETSLOT calls to detect migrations, and
-                // expects a final one for each slot.
-                .. Enumerable.Repeat(ClusterCommands.SetSlotStable(first), unannounced.Count - 1),
-                ClusterCommands.SetSlotNode(last, move.Target.Id),
-                Exec,
-            ],
-            cancellationToken);
-
-        // If the batch transaction fails, the caller assigns the slots one by one, so each slot gets its own error.
-        return replies[^1] is { IsError: false } executed && executed.Items.Length == replies.Count - 1 && !executed.Items.ToArray().Any(reply => reply.IsError);
+        replies = await SendAsync(move.Target, [.. commands, Exec], cancellationToken);
+        return replies[^1] is { IsError: false } executed
+            && executed.Items.Length == commands.Length
+            && !executed.Items.ToArray().Any(reply => reply.IsError);
     }
 
     /// <summary>

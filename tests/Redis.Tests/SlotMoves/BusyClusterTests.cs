@@ -82,6 +82,10 @@ public sealed class BusyClusterTests
         Assert.Empty(await cluster.MoveAsync(0, 1, slots));
         await cluster.AssertOwnerAsync(1, 0, slots);
 
+        // Each SETSLOT NODE that the replica executes before its master puts a slot's keys at risk.
+        var calls = (await replica.ExecuteAsync(ServerCommands.Info("commandstats")))["cmdstat_cluster|setslot"];
+        Assert.InRange(int.Parse(calls!.Split(',')[0]["calls=".Length..], null), slots.Count, slots.Count + 10);
+
         // a replica that hangs: refused or late, never half lost
         var hanging = replica.ExecuteAsync(new RedisCommand("DEBUG", "SLEEP", "3"));
         await cluster.MoveUntilDoneAsync(1, 0, slots);
