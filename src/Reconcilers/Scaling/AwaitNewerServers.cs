@@ -54,7 +54,7 @@ public static class AwaitNewerServers
     {
         if (isOpen && target.Server.HoldsKeys && MoveVersions.HasNoSuccessor(view, source, target))
         {
-            return $"move the keys that clients have created on {target} back, as it owns no slot and cannot hand "
+            return $"move the keys that clients have created on {target} back, as no replica can take them "
                 + "over: see TargetTooOld in docs/conditions.md";
         }
 

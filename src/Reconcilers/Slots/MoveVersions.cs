@@ -52,7 +52,11 @@ public static class MoveVersions
         && imports.All(open => FindStuck(view).Any(move => move.Target == master && move.Source.Id == open.Peer))
         && !FindStuck(view).Any(move => move.Target == master && HasNoSuccessor(view, move.Source, master));
 
-    /// <summary>Whether the target itself is too old, and cannot hand over because it owns no slot.</summary>
+    /// <summary>
+    /// Whether the target itself is too old, and no replica can take over its imported keys. A master without slots
+    /// cannot hand over. Valkey learns of no open slot from Redis, and deletes the keys of such slots at its promotion.
+    /// </summary>
     public static bool HasNoSuccessor(ClusterView view, Member source, Member target) =>
-        target.Server.Slots.IsEmpty && FindOlder(view, source, target) == target;
+        (target.Server.Slots.IsEmpty || (source.Server.Info.IsValkey && !target.Server.Info.IsValkey))
+        && FindOlder(view, source, target) == target;
 }

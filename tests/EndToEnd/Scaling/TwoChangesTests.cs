@@ -7,7 +7,7 @@ namespace Slotwise.EndToEnd.Scaling;
 [Collection(OneAtATime.Name)]
 public sealed class TwoChangesTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
-    const string NewImage = "valkey/valkey:9.1";
+    const string NewImage = "redis:8.8";
 
     /// <summary>
     /// The upgrade is paused after shard 0. A shard is added, on the new version, and removed again. One slot is also

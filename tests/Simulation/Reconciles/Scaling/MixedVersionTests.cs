@@ -131,13 +131,19 @@ public sealed class MixedVersionTests
         Finish(world, shards: 2, "redis:8.0.3");
     }
 
-    [Fact]
-    public void Keys_on_an_older_master_without_slots_are_moved_back_as_the_manual_says()
+    [Theory]
+    [InlineData(New, false)]
+    [InlineData("valkey:9.1", true)]
+    public void Keys_that_no_replica_can_take_over_are_moved_back_as_the_manual_says(string image, bool ownsSlots)
     {
-        var world = PausedAfterFirstShard(Old, New);
+        var world = PausedAfterFirstShard(Old, image);
         var (source, target) = (world.Master(0), world.Master(1));
-        world.Change(spec => spec with { Shards = 1 });
-        world.RunUntil(() => target.View.Slots.IsEmpty);
+        if (!ownsSlots)
+        {
+            world.Change(spec => spec with { Shards = 1 });
+            world.RunUntil(() => target.View.Slots.IsEmpty);
+        }
+
         var slots = source.View.Slots.Take(1);
         var key = world.NewKey(slots.First());
         Open(world, source, target, slots);
