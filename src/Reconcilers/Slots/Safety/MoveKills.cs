@@ -1,6 +1,5 @@
 using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Planning;
-using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Redis.SlotMoves;
@@ -48,8 +47,8 @@ public static class MoveKills
             }
 
             // An update, such as the remedy below, replaces no pod while slots are open. So they get one more attempt.
-            var holdsUpdate =
-                isResumed && RolloutState.Of(view).Shards.Any(one => one.Shard == shard && one.NeedsUpdate);
+            var holdsUpdate = isResumed
+                && (kill.Image != view.Spec.Image || kill.Limit < RedisConfig.MemoryLimit(view.Spec.Resources));
             if (kill.CountFor(view) > (holdsUpdate ? 2 : 1) && kill.MayRecur(view, shard))
             {
                 return RuleResult.Refuse(
