@@ -55,7 +55,6 @@ public sealed class RebalanceSlotsTests
         {
             "a replica of the surplus shard is not in sync",
             ScalingIn().Server("orders-2-1", replica => replica.Info["master_link_status"] = "down"),
-            "waits: Moving",
             "waits: Moving"
         },
         {
