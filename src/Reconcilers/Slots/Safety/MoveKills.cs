@@ -94,5 +94,6 @@ public static class MoveKills
     static StepOutcome Announce(int shard, MoveKill kill) => StepOutcome.Done(
         "MoveInterrupted",
         $"{kill.Pod} ran out of memory or crashed while slots moved. Shard {shard} moves no slot until its replicas "
-        + "are in sync, and no large key until it has more memory") with { IsWarning = true };
+        + "are in sync, and no large key until it has more memory") with
+    { IsWarning = true };
 }
