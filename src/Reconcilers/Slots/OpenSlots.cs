@@ -136,8 +136,8 @@ public static class OpenSlots
 
     /// <summary>
     /// Returns a wait while the master that a Valkey target has replaced may still be running; otherwise null. If it
-    /// returns and finds that the source has given up a slot that it was importing, it takes that slot and raises its
-    /// epoch. It so wins all slots back, and its successor deletes the keys (clusterUpdateSlotsConfigWith).
+    /// returns and finds that the source has released a slot that it was importing, it takes that slot and raises its
+    /// epoch. It thereby wins all slots back, and its successor deletes the keys (clusterUpdateSlotsConfigWith).
     /// </summary>
     static Wait? AwaitFormerTarget(ClusterView view, Member target, SlotSet slots) => (
         from node in target.Server.NodeTable.Nodes

@@ -71,8 +71,8 @@ public static class StaleCopies
                 : arriving;
         }
 
-        // A source gives up a slot only when the target has all its keys. Its replica may not have got that far, and
-        // a source that was replaced has missed what its successor gave up.
+        // A source releases a slot only when the target has all its keys. Its replica may not have got that far, and
+        // a source that was replaced has missed what its successor released.
         var left = HasFailedOver(view, holder)
             ? departed
             : Departure.SlotsOf(view, departure => departure.Shard == holder.Shard && !departure.IsFrom(holder));

@@ -1,8 +1,8 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Records that the operator moves these slots off a shard. After a fault, that tells the copies of keys that its own
-/// moves have left from those that a person has made. The record lasts until the shard's replicas have caught up.
+/// Records that the operator moves these slots off a shard. After a fault, that distinguishes the copies of keys that
+/// its own moves have left from those that a person has made. The record lasts until the shard's replicas catch up.
 /// </summary>
 /// <param name="History">The replication ID of the source master, which changes with a failover or a restart.</param>
 /// <param name="End">The source's replication offset after all moves; null while slots are moving.</param>
