@@ -1,5 +1,9 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Slots;
+using Slotwise.Reconcilers.State;
 using Slotwise.Redis;
 using Slotwise.Simulation.Redis.Server;
+using Slotwise.Simulation.Runs.Ports;
 
 namespace Slotwise.Simulation.Laws;
 
@@ -14,9 +18,25 @@ sealed class OneWriter() : Law("9", "one writable owner per slot")
 
     readonly SortedDictionary<string, TimeSpan> _since = new(StringComparer.Ordinal);
 
+    /// <summary>
+    /// Masters whose slots were reassigned as lost while a kubelet was still ending them. They have neither pod nor
+    /// volume, so all that they acknowledge is lost, however long the operator waits.
+    /// </summary>
+    readonly HashSet<ServerProcess> _abandoned = [];
+
+    public override void Planned(ClusterObservation observation, Plan plan) => _abandoned.UnionWith(
+        from step in plan.Steps.Select(CurrentStep.Unwrap).OfType<RecoverSlots>()
+        where step.IsLoss
+        from server in World.Servers
+        where Writable(server).Overlaps(step.Slots) && !World.HasPod(server) && !World.HasVolume(server.Name)
+        select server);
+
     public override void Tick()
     {
-        var writers = World.Servers.Select(server => (Server: server, Slots: Writable(server))).Where(writer => !writer.Slots.IsEmpty).ToList();
+        var writers = World.Servers.Except(_abandoned)
+            .Select(server => (Server: server, Slots: Writable(server)))
+            .Where(writer => !writer.Slots.IsEmpty)
+            .ToList();
         var pairs = new SortedSet<string>(StringComparer.Ordinal);
         for (var index = 0; index < writers.Count; index++)
         {

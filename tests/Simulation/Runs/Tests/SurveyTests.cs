@@ -29,6 +29,21 @@ public sealed class SurveyTests
         Assert.Equal(seeds, survey.Runs);
     }
 
+    [Fact]
+    public void A_shard_starts_empty_while_its_force_deleted_master_still_runs_on_a_node_that_was_cut_off()
+    {
+        var result = SimulatedRun.Of(ScenarioText.Read("""
+            seed 1103181
+            cluster 1 shards 1 replicas memory redis:7.0 2000ms
+            clients 0 keys 105ms
+            at 96.745 cut-host 1 14.396s
+            at 98.285 delete-pod 0-0 force
+            at 102.689 lose-volume 0r
+            """));
+
+        Assert.Null(result.Violation);
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("""
