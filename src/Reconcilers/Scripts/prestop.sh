@@ -6,9 +6,9 @@
 #
 # All pods may be deleted together. Then the next pod of the replica has to copy everything before the master may end. A
 # master whose keys are in memory waits for that as long as its grace period allows. With the keys on a volume it waits
-# for half a minute, because its clients miss it. A replica that has everything is enough: the server's own shutdown
-# waits for the last writes, and the replica is promoted. If that replica is deleted before it is promoted, its hook
-# keeps it running, because it has the last copy.
+# for half a minute, because its clients miss it and a dump needs time. A replica that has everything is enough: the
+# server's own shutdown waits for the last writes, and the replica is promoted. If that replica is deleted before it is
+# promoted, its hook keeps it running, because it has the last copy.
 #
 # No pod follows where the cluster or its namespace is deleted. A pod cannot see that, so the operator tells its server.
 set -eu
@@ -417,7 +417,7 @@ moment=8
 redirect_seconds=10
 patience=$((grace - reserved_seconds))
 is_durable=
-[ "$volume $(directive appendonly)" != 'yes yes' ] || is_durable=yes
+case "$volume $(directive appendonly) $(directive save)" in 'yes yes '* | 'yes no '?*) is_durable=yes ;; esac
 [ -z "$is_durable" ] || [ "$patience" -lt 30 ] || patience=30
 
 # Not at once: a name server would go on repeating the names of a cluster that is just being deleted.

@@ -1,3 +1,4 @@
+using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Redis;
 using static Slotwise.Reconcilers.Tests.Observed.HookCourse;
@@ -94,6 +95,11 @@ static class HookCourses
             Master, [new(Grace(Alone(), ShortGrace))], "10.9 stands aside, 10.9 ends"),
         ["no replica comes for a master with a volume"] = new(
             Master, [new(OnVolumes().Silent(Replica))], "30.7 stands aside, 30.7 ends"),
+        ["no replica comes for a master that saves a dump"] = new(
+            Master, [new(WithoutAof().Silent(Replica))], "30.7 stands aside, 30.7 ends"),
+        ["no replica comes for a master that saves nothing on its volume"] = new(
+            Master, [new(WithoutAof(save: "").Silent(Replica))], "")
+        { Until = 33 },
         ["the operator dismisses a master"] = new(
             Master, [new(Alone()), new(Dismissed(Alone(), Master)) { At = 3 }], "3.2 ends"),
         ["the names of a master's cluster are gone"] = new(
@@ -242,6 +248,11 @@ static class HookCourses
     static Given Healthy() => Given.Cluster(3);
 
     static Given OnVolumes() => Given.Cluster(3, storage: "1Gi");
+
+    static Given WithoutAof(string save = "60 1") => OnVolumes().Wants(spec => spec with
+    {
+        Config = new Dictionary<string, IntOrString> { ["appendonly"] = "no", ["save"] = save },
+    });
 
     static Given Alone() => Healthy().Silent(Replica);
 

@@ -60,7 +60,7 @@ sealed class HandoverHook(
 
     int Grace => Number("grace");
 
-    bool IsDurable => _shard["volume"] == "yes" && directives["appendonly"] == "yes";
+    bool IsDurable => _shard["volume"] == "yes" && (directives["appendonly"] == "yes" || directives["save"] != "");
 
     int Patience => Math.Min(Grace - HandoverLimits.ReservedSeconds, IsDurable ? PatienceOnVolume : int.MaxValue);
 
