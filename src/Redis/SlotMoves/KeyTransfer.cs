@@ -57,13 +57,10 @@ sealed class KeyTransfer(
         Unfinished = slots;
         do
         {
-            foreach (var batches in Pipelines(listed))
+            await SendListedAsync(listed, cancellationToken);
+            if (obstacles.IsStopped)
             {
-                await MigrateAsync(batches, cancellationToken);
-                if (obstacles.IsStopped)
-                {
-                    return;
-                }
+                return;
             }
 
             // No key can be created in a migrating slot, so a slot that is empty now is done.
@@ -73,6 +70,26 @@ sealed class KeyTransfer(
         while (!Unfinished.IsSubsetOf(obstacles.Blocked)
             && !isTimeUp()
             && headroom.FitsMaxMemory(listed));
+    }
+
+    // Each pipeline is prepared while the target's replicas confirm the one before it.
+    async Task SendListedAsync(IReadOnlyList<ListedSlot> listed, CancellationToken cancellationToken)
+    {
+        var confirming = Task.CompletedTask;
+        foreach (var batches in Pipelines(listed))
+        {
+            var commands = Prepare(batches, isReplacing: false);
+            await confirming;
+            if (obstacles.IsStopped || !await headroom.FitsNowAsync(batches, cancellationToken))
+            {
+                return;
+            }
+
+            var (sent, bytes) = await MigrateAsync(batches, commands, cancellationToken);
+            confirming = ConfirmAsync(sent, bytes, cancellationToken);
+        }
+
+        await confirming;
     }
 
     // Groups the keys into MIGRATE pipelines within the current byte limit. Each command has keys of one slot.
@@ -115,17 +132,14 @@ sealed class KeyTransfer(
         }
     }
 
-    async Task MigrateAsync(List<ListedSlot> batches, CancellationToken cancellationToken)
+    // Returns the slots of which keys have left the source, and the size of those keys.
+    async Task<(SlotSet Sent, long Bytes)> MigrateAsync(
+        List<ListedSlot> batches, RedisCommand[] commands, CancellationToken cancellationToken)
     {
-        if (!await headroom.FitsNowAsync(batches, cancellationToken))
-        {
-            return;
-        }
-
         await _limits.LiftForAsync(batches, cancellationToken);
         var (keysBefore, bytesBefore) = (Keys, Bytes);
         var started = time.GetTimestamp();
-        var replies = await TransferAsync(batches, isReplacing: false, cancellationToken);
+        var replies = await TransferAsync(batches, commands, cancellationToken);
         _pace.Adjust(batches.Sum(batch => batch.Keys.Sum(MigratePace.Weigh)), time.GetElapsedTime(started));
         for (var index = 0; index < batches.Count; index++)
         {
@@ -145,7 +159,12 @@ sealed class KeyTransfer(
         var sent = Keys > keysBefore || replies.Any(IsInterruption)
             ? SlotSet.Of([.. batches.Select(batch => batch.Slot)])
             : SlotSet.Empty;
-        if (await replicas.AwaitAsync(sent, Bytes - bytesBefore, cancellationToken))
+        return (sent, Bytes - bytesBefore);
+    }
+
+    async Task ConfirmAsync(SlotSet sent, long bytes, CancellationToken cancellationToken)
+    {
+        if (await replicas.AwaitAsync(sent, bytes, cancellationToken))
         {
             await _limits.RestoreAsync(cancellationToken);
         }
@@ -176,21 +195,19 @@ sealed class KeyTransfer(
 
         if (batch.Keys.Count > 0)
         {
-            HandleReply(batch, (await TransferAsync([batch], isReplacing: true, cancellationToken))[0]);
+            var replies = await TransferAsync([batch], Prepare([batch], isReplacing: true), cancellationToken);
+            HandleReply(batch, replies[0]);
         }
     }
 
     async Task<IReadOnlyList<RespValue>> TransferAsync(
-        List<ListedSlot> batches, bool isReplacing, CancellationToken cancellationToken)
+        List<ListedSlot> batches, RedisCommand[] commands, CancellationToken cancellationToken)
     {
         // A key that is sent again may leave the source, and the target's copy is then the only one.
         move.Opened.Unacknowledged.Forget(sent => batches.Exists(batch =>
             batch.Slot == sent.Slot && batch.Keys.Any(key => key.Name.SequenceEqual(sent.Name))));
-        var timeout = Timeout(batches);
         var replies = await move.Source.Session.ExecuteAsync(
-            [.. batches.Select(batch => Migrate(batch, timeout, isReplacing))],
-            timeout * batches.Count * 4,
-            cancellationToken);
+            commands, Timeout(batches) * batches.Count * 4, cancellationToken);
         if (replies.Any(IsInterruption))
         {
             await RecordUnacknowledgedAsync(batches.Where((_, at) => IsInterruption(replies[at])), cancellationToken);
@@ -220,8 +237,15 @@ sealed class KeyTransfer(
 
     static bool IsInterruption(RespValue reply) => reply.ErrorCode == "IOERR";
 
-    RedisCommand Migrate(ListedSlot batch, TimeSpan timeout, bool isReplacing) =>
-        ServerCommands.Migrate(move.Target.Session.Endpoint, timeout, isReplacing, move.Credentials, batch.Keys.Select(key => key.Name));
+    RedisCommand[] Prepare(List<ListedSlot> batches, bool isReplacing)
+    {
+        var (target, timeout) = (move.Target.Session.Endpoint, Timeout(batches));
+        return
+        [
+            .. batches.Select(batch => ServerCommands.Migrate(
+                target, timeout, isReplacing, move.Credentials, batch.Keys.Select(key => key.Name))),
+        ];
+    }
 
     // The timeout for each reply of the target. A hung target blocks the source this long for each command in flight,
     // and the total must be too short for other servers to suspect a failure.
