@@ -54,9 +54,11 @@ public static class MoveVersions
 
     /// <summary>
     /// Whether the target itself is too old, and no replica can take over its imported keys. A master without slots
-    /// cannot hand over. Valkey learns of no open slot from Redis, and deletes the keys of such slots at its promotion.
+    /// cannot hand over. Valkey 9 deletes the keys of open slots at its promotion, unless its master told it of them.
     /// </summary>
     public static bool HasNoSuccessor(ClusterView view, Member source, Member target) =>
-        (target.Server.Slots.IsEmpty || (source.Server.Info.IsValkey && !target.Server.Info.IsValkey))
-        && FindOlder(view, source, target) == target;
+        FindOlder(view, source, target) == target
+        && (target.Server.Slots.IsEmpty
+            || (target.Version is { ReplicatesOpenSlots: false }
+                && view.MembersOf(target.Shard).Append(source).Any(one => one.Version is (true, >= 9, _))));
 }

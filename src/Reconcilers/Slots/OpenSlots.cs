@@ -140,11 +140,9 @@ public static class OpenSlots
     /// epoch. It thereby wins all slots back, and its successor deletes the keys (clusterUpdateSlotsConfigWith).
     /// </summary>
     static Wait? AwaitFormerTarget(ClusterView view, Member target, SlotSet slots) => (
-        from node in target.Server.NodeTable.Nodes
-        where target.Server.Info.IsValkey && node.IsMaster && view.Find(node.Id) is null
+        from node in MissingServers.FindFormerMasters(view, target)
+        where target.Server.Info.IsValkey && ServerFate.Of(view, node.Id).Exit != ExitCertainty.Proven
         let pod = MissingServers.PodOf(view, node.Id)
-        where pod is not null && ClusterNames.IsPodOf(view.Observation.Key.Name, target.Shard, pod)
-        where MissingServers.MayReturn(view, node.Id) && ServerFate.Of(view, node.Id).Exit != ExitCertainty.Proven
         let message = $"{Plural.Of(slots.Count, "slot stays", "slots stay")} open, and served, until {pod} answers or "
             + $"is known to have exited: it was importing slots, and could take them from {target} when it returns"
         select new Wait("Moving", message, view.GossipInterval)).FirstOrDefault();

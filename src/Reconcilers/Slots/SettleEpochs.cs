@@ -32,9 +32,15 @@ public static class SettleEpochs
             || MustBreakEpochTie(byEpoch, master)
             || HasIgnoredReplica(view, master)
             || HasEpochRegressed(view, master));
-        return master is null ? RuleResult.Nothing
-            : IsClaimRejected(staleEntries.FindAll(node => node.HasNoAddress), master)
-                ? RaiseAboveAll(view, absent, master)
+        if (master is null)
+        {
+            return candidates.FirstOrDefault(one => MayTieWithFormerTarget(view, one)) is { } target
+                ? RaiseAboveAll(view, absent, target)
+                : RuleResult.Nothing;
+        }
+
+        return IsClaimRejected(staleEntries.FindAll(node => node.HasNoAddress), master)
+            ? RaiseAboveAll(view, absent, master)
             : Raise(view, master);
     }
 
@@ -151,6 +157,30 @@ public static class SettleEpochs
         && view.Members.Any(witness => witness.Server.NodeTable.Find(last.Master) is { } old
             && old.ConfigEpoch == master.Server.Myself.ConfigEpoch
             && old.Slots.Overlaps(master.Server.Slots));
+
+    /// <summary>
+    /// Whether this master has replaced a move's target that is still away, and its epoch has not risen since. A target
+    /// raises its epoch to take slots. If it failed before anybody heard of that, its successor was elected with the
+    /// same epoch, and half of such ties end with the former master back in charge of its outdated keys.
+    /// </summary>
+    /// <remarks>
+    /// A source's epoch must not rise, as it could win back slots that are leaving it. So sources are exempt, and the
+    /// other server that <see cref="RaiseAboveAll"/> bumps must be a replica.
+    /// </remarks>
+    static bool MayTieWithFormerTarget(ClusterView view, Member master)
+    {
+        if (view.Unreachable.Count == 0 || Departure.All(view) is not [_, ..] departures
+            || departures.Any(departure => departure.Shard == master.Shard)
+            || MissingServers.FindFormerMasters(view, master).FirstOrDefault() is not { } former)
+        {
+            return false;
+        }
+
+        var epoch = master.Server.Myself.ConfigEpoch;
+        return view.Cache.GetOrCompute($"elected epoch {master.Shard}", (master.Id, former.Id), () => epoch) == epoch
+            && view.Members.All(other => other.Server.Cluster.CurrentEpoch <= master.Server.Cluster.CurrentEpoch)
+            && FindOther(view, [], master) is { Server.IsMaster: false };
+    }
 
     /// <summary>
     /// Returns the CLUSTER NODES entries that attribute slots to a server that does not claim them. They are collected

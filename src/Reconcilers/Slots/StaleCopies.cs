@@ -65,7 +65,7 @@ public static class StaleCopies
         // clients were sent to the successor for them. Only Valkey's replicas import slots without being told to.
         if (owner.Shard == holder.Shard)
         {
-            var redirected = holder.Server.Info.IsValkey ? SlotSet.Empty : imported;
+            var redirected = holder.Version is { ReplicatesOpenSlots: true } ? SlotSet.Empty : imported;
             return IsBranchOf(holder, owner) ? redirected.Complement()
                 : IsBranchOf(owner, holder) ? imported.Union(arriving)
                 : arriving;

@@ -42,8 +42,8 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
     /// <summary>
     /// Makes the target the owner, and returns the slots that it rejected. Each SETSLOT NODE is broadcast, which costs
     /// every server 20 microseconds: 4 s of CPU time for 4096 slots and 50 servers. So one transaction raises the epoch
-    /// and adds the slots without a broadcast, which also keeps outdated claims from spreading. The last slot announces
-    /// all. If the transaction fails, the slots are assigned one by one, so that each gets its own error.
+    /// and adds the slots without a broadcast for each, which also keeps outdated claims from spreading. The last slot
+    /// announces all. If the transaction fails, the slots are assigned one by one, so that each gets its own error.
     /// </summary>
     /// <remarks>
     /// Valkey's replicas execute SETSLOT NODE before their master. If they get its gossip meanwhile, and it then fails,

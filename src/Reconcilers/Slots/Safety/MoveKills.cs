@@ -47,8 +47,8 @@ public static class MoveKills
             }
 
             // An update, such as the remedy below, replaces no pod while slots are open. So they get one more attempt.
-            var holdsUpdate = isResumed
-                && (kill.Image != view.Spec.Image || kill.Limit < RedisConfig.MemoryLimit(view.Spec.Resources));
+            var limit = RedisConfig.MemoryLimit(view.Spec.Resources) ?? decimal.MaxValue;
+            var holdsUpdate = isResumed && (kill.Image != view.Spec.Image || (kill.Limit > 0 && kill.Limit < limit));
             if (kill.CountFor(view) > (holdsUpdate ? 2 : 1) && kill.MayRecur(view, shard))
             {
                 return RuleResult.Refuse(

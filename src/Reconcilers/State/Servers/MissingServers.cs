@@ -26,6 +26,15 @@ public static class MissingServers
     public static bool MayReturn(ClusterView view, NodeId missing) =>
         PodOf(view, missing) is { } pod ? view.Unreachable.Contains(pod) : view.Unreachable.Count > 0;
 
+    /// <summary>Returns the other masters of a master's shard that it still lists, and that may return.</summary>
+    public static IEnumerable<ClusterNode> FindFormerMasters(ClusterView view, Member master) =>
+        from node in master.Server.NodeTable.Nodes
+        where node.IsMaster && view.Find(node.Id) is null
+        let pod = PodOf(view, node.Id)
+        where pod is not null && ClusterNames.IsPodOf(view.Observation.Key.Name, master.Shard, pod)
+        where MayReturn(view, node.Id)
+        select node;
+
     /// <summary>Returns the pod that a server's hostname or node ID names; null if it is not one of ours.</summary>
     public static string? PodOf(ClusterView view, NodeId node)
     {

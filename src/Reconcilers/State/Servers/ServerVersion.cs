@@ -16,6 +16,9 @@ public sealed partial record ServerVersion(bool IsValkey, int Major, int Minor)
     /// <summary>Whether it has BLESS, which protects keys from eviction.</summary>
     public bool HasBless => !IsValkey && (Major, Minor).CompareTo((8, 12)) >= 0;
 
+    /// <summary>Whether its replicas learn which slots are MIGRATING or IMPORTING.</summary>
+    public bool ReplicatesOpenSlots => IsValkey && Major >= 8;
+
     /// <summary>The version that a server reports.</summary>
     public static ServerVersion? Of(RedisInfo info) => Parse(info.IsValkey, info.ValkeyVersion ?? info.RedisVersion);
 

@@ -88,6 +88,44 @@ public sealed class MoveFaultTests
         AssertFinishes(world, shards, changes);
     }
 
+    /// <summary>Which of two masters wins a tie depends on their IDs, so the test rules out the tie itself.</summary>
+    [Theory]
+    [InlineData("redis:7.0")]
+    [InlineData("valkey:8.1")]
+    public void A_successor_outranks_a_target_that_raised_its_epoch_unseen(string image)
+    {
+        var world = Formed(image);
+        var move = Interrupt(world, shards: 4, move => world.CutOff(move.Target));
+        var successor = world.Servers.Single(one => one != move.Target && one.Name[..^1] == move.Target.Name[..^1]);
+        var arrived = KeysIn(move.Target, move.Open);
+        world.WaitUntil(() => successor.View.IsMaster);
+        var elected = successor.View.ConfigEpoch;
+
+        world.Run(15);
+
+        var raised = successor.View.ConfigEpoch;
+        Assert.True(raised > elected + 1, $"elected with epoch {elected}, and has {raised}");
+        world.Run(30);
+        Assert.Equal(raised, successor.View.ConfigEpoch);
+        var changes = Change(world, arrived, away: move.Target);
+        world.Network.MendAll();
+        AssertFinishes(world, 4, changes);
+    }
+
+    [Fact]
+    public void A_failover_without_a_move_raises_no_epoch()
+    {
+        var world = Formed("redis:7.0");
+        var successor = world.Replica(1);
+        world.CutOff(world.Master(1));
+        world.WaitUntil(() => successor.View.IsMaster);
+        var elected = successor.View.ConfigEpoch;
+
+        world.Run(15);
+
+        Assert.Equal(elected, successor.View.ConfigEpoch);
+    }
+
     [Fact]
     public void A_revert_does_not_keep_the_copies_on_a_promoted_replica_from_being_deleted()
     {
