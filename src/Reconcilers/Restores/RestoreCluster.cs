@@ -98,12 +98,23 @@ public static class RestoreCluster
                 + (marker.SecondsLeft > 0 ? $", {marker.SecondsLeft} s left" : "")
             : null;
 
-    /// <summary>Returns null for a copy, whose backups do not continue those in the source's store.</summary>
-    static RecoveryTask? FindRecovery(ClusterView view, BackupStore source) =>
-        view is { Spec.Backup.Store: var own, Observation.Cluster: var cluster }
-        && StoreFingerprint.FolderOf(own) == StoreFingerprint.FolderOf(source)
-            ? new(cluster.Metadata.Uid!, RedisClusterAnnotations.ApproveRecovery.Read(cluster))
-            : null;
+    /// <summary>
+    /// Returns null if the Job cannot look for backups of a lost cluster: the cluster has no store, or the Job would
+    /// need two PVCs, which may be bound to different nodes.
+    /// </summary>
+    static RecoveryTask? FindRecovery(ClusterView view, BackupStore source)
+    {
+        if (view.Spec.Backup?.Store is not { } own
+            || (own.Volume is not null && source.Volume is not null && own.Volume != source.Volume))
+        {
+            return null;
+        }
+
+        var cluster = view.Observation.Cluster;
+        var isSame = (own.S3 is null, own.Azure is null) == (source.S3 is null, source.Azure is null)
+            && StoreFingerprint.FolderOf(own) == StoreFingerprint.FolderOf(source);
+        return new(cluster.Metadata.Uid!, RedisClusterAnnotations.ApproveRecovery.Read(cluster), isSame ? null : own);
+    }
 
     /// <summary>
     /// Makes a restore wait until the RedisBackup that it names is complete. A RedisBackup that was reapplied from Git
@@ -153,7 +164,8 @@ public static class RestoreCluster
         {
             var job = JobObjects.Build(
                 seen.Cluster, seen.Cluster, started, settings, seen.Environment?.IsOpenShift == true);
-            job = StoreAffinity.Prefer(job, started.Store, seen.Jobs!.MountedStores);
+            var mounted = started.OwnStore is { Volume: not null } own ? own : started.Store;
+            job = StoreAffinity.Prefer(job, mounted, seen.Jobs!.MountedStores);
             job = job with { Metadata = job.Metadata.With(JobAnnotations.InputHash.To(inputs)) };
             return Wait($"Job {job.Metadata.Name} starts") with { Steps = [new CreateOnce<V1Job>(job)] };
         }

@@ -25,7 +25,7 @@ static class InPlaceRestoreJob
     {
         var inPlace = task.InPlace!;
         var servers = JobCommand.ServersOf(new(task.Namespace, task.Cluster), RestoreGrant.User);
-        using var undoStore = inPlace.UndoStore is null ? null : OpenUndoStore(task);
+        using var undoStore = JobStores.OwnAddressOf(task)?.Open();
         var restore = new InPlaceRestore(servers, source, inPlace.Run)
         {
             IsExact = inPlace.IsExact,
@@ -70,18 +70,13 @@ static class InPlaceRestoreJob
             .Replace(EncryptionKey.KeyOptionsHint, EncryptionKeyAdvice, StringComparison.Ordinal);
     }
 
-    static IStore OpenUndoStore(JobTask task) => JobStores.AddressOf(
-        task.InPlace!.UndoStore!,
-        StoreMount.ForUndo(task),
-        name => StoreMount.ReadForUndo(task, name, Environment.GetEnvironmentVariable)).Open();
-
     static BackupOwner OwnerOf(JobTask task) =>
         BackupOwner.Of(task.Cluster, JobCommand.ReadSecret(JobSecret.IdentityKey), task.ClusterCreatedAt);
 
     static Backup PrepareUndo(JobTask task, ServerList servers, IStore store) =>
         new(servers, store, task.Namespace, OwnerOf(task))
         {
-            Key = JobCommand.FindKey(task.InPlace!.UndoStore!, StoreMount.ForUndo(task).KeyFile),
+            Key = JobCommand.FindKey(task.InPlace!.UndoStore!, StoreMount.ForOwnStore(task).KeyFile),
             IsPinned = true,
             BeforeRestore = task.InPlace.Name,
         };

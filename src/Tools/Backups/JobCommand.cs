@@ -163,7 +163,9 @@ static class JobCommand
         var restore = new Restore(import, SourceOf(task, store))
         {
             MayStartEmptyAs = source.StartEmptyIfNoBackup == true ? task.Cluster : null,
-            Guard = task.Recovery is var (uid, approval) ? new(task.Namespace, task.Cluster, uid, approval) : null,
+            Guard = task.Recovery is var (uid, approval, _)
+                ? new(task.Namespace, task.Cluster, uid, approval) { OtherStore = JobStores.OwnAddressOf(task) }
+                : null,
         };
 
         var result = await TransferView.ShowAsync(import.Progress, () => restore.RunAsync(token));

@@ -20,6 +20,12 @@ static class JobStores
             Environment = name => Find(store, mount, name) ?? environment(name),
         };
 
+    /// <summary>Returns the address of <see cref="JobTask.OwnStore"/> in the Job's pod; null if it has none.</summary>
+    public static StoreAddress? OwnAddressOf(JobTask task) => task.OwnStore is not { } own ? null : AddressOf(
+        own,
+        StoreMount.ForOwnStore(task),
+        name => StoreMount.ReadForOwnStore(task, name, Environment.GetEnvironmentVariable));
+
     /// <summary>Returns the store's location, for messages and to check whether two stores may share files.</summary>
     public static string PlaceOf(BackupStore store, string ns) =>
         Normalize($"{UrlOf(store) ?? $"PVC {ns}/{store.Volume?.ClaimName}"}/{store.Prefix}");

@@ -313,4 +313,43 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
         await cluster.WaitForConditionAsync("Archiving", "Archiving");
         return cluster;
     }
+
+    [Fact]
+    public async Task A_cluster_that_was_recovered_under_another_prefix_keeps_its_writes_at_the_next_recovery()
+    {
+        const string NewStore = "{volume: {claimName: backups}, prefix: recovered}";
+        var cluster = (await CreateNamespaceAsync("other-prefix")).Cluster("orders");
+        await CreateClaimAsync(cluster);
+        await cluster.ApplyAsync(1, 0, "backup: {store: {volume: {claimName: backups}, prefix: first}}");
+        await cluster.WaitUntilReadyAsync();
+        await SendAsync(cluster, "SET", "month", "January");
+        await BackUpAsync(cluster, "january");
+        await RecreateAsync("store: {volume: {claimName: backups}, prefix: first}, id: latest");
+        await AssertMonthAsync("January");
+        await SendAsync(cluster, "SET", "month", "June");
+        await BackUpAsync(cluster, "june");
+
+        await RecreateAsync("store: {volume: {claimName: backups}, prefix: first}, id: latest");
+
+        await cluster.WaitForConditionAsync("Stalled", "RecoveryNeedsApproval");
+        var remedy = Find("only that store, (.*?: latest)", (await cluster.ConditionsAsync())["Stalled"].Message);
+        await ApplyAsync($"store: {NewStore}, {remedy.Replace(" and", ",")}");
+        await AssertMonthAsync("June");
+
+        Task ApplyAsync(string source) =>
+            cluster.ApplyAsync(1, 0, $"backup: {{store: {NewStore}}}", $"restoreFrom: {{{source}}}");
+
+        async Task RecreateAsync(string source)
+        {
+            await cluster.DeleteAsync();
+            await ApplyAsync(source);
+        }
+
+        async Task AssertMonthAsync(string month)
+        {
+            await cluster.WaitForConditionAsync("Restored", "Restored");
+            await cluster.WaitUntilReadyAsync();
+            Assert.Equal(month, $"{await SendAsync(cluster, "GET", "month")}");
+        }
+    }
 }

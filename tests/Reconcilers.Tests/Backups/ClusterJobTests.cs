@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Kubernetes.Stored;
@@ -97,18 +98,30 @@ public sealed class ClusterJobTests
     }
 
     [Fact]
-    public void Only_a_cluster_that_backs_up_to_its_source_s_folder_is_a_recovery()
+    public void A_restore_looks_into_the_cluster_s_own_store_unless_that_needs_a_second_claim()
     {
-        Assert.True(IsRecovery(Store with { Prefix = "/", EncryptionSecret = new() { Name = "new-key" } }));
-        Assert.False(IsRecovery(Store with { Prefix = "staging" }));
-        Assert.False(IsRecovery(own: null));
+        var staging = Store with { Prefix = "staging" };
+        var bucket = new BackupStore
+        {
+            S3 = new() { Bucket = "backups", CredentialsSecret = new() { Name = "login" } },
+        };
 
-        static bool IsRecovery(BackupStore? own)
+        Assert.Null(RecoveryOf(Store with { Prefix = "/", EncryptionSecret = new() { Name = "new-key" } })!.Store);
+        Assert.Equal(staging, RecoveryOf(staging)!.Store);
+        Assert.Equal(bucket, RecoveryOf(bucket)!.Store);
+        Assert.Contains(ContainerOf(bucket).Env!, one => one.ValueFrom?.SecretKeyRef?.Name == "login");
+        Assert.Null(RecoveryOf(new() { Volume = new() { ClaimName = "another" } }));
+        Assert.Null(RecoveryOf(own: null));
+
+        static RecoveryTask? RecoveryOf(BackupStore? own) =>
+            JsonSerializer.Deserialize(ContainerOf(own).Env![0].Value!, JobJson.Default.JobTask)!.Recovery;
+
+        static V1Container ContainerOf(BackupStore? own)
         {
             var given = Closed(isHalf: true)
                 .Wants(spec => spec with { Backup = own is null ? null : new() { Store = own } });
             var job = RestoreCluster.Plan(given.Build(), isSettled: true).Steps.OfType<CreateOnce<V1Job>>().Single();
-            return job.Desired.Spec!.Template!.Spec!.Containers[0].Env![0].Value!.Contains("\"recovery\"");
+            return job.Desired.Spec!.Template!.Spec!.Containers[0];
         }
     }
 

@@ -64,7 +64,7 @@ public sealed class InPlaceObjectTests
         var task = TaskOf(new() { Volume = new() { ClaimName = source } }, Own);
 
         Assert.Equal(paths.Split(' '), ContainerOf(task).VolumeMounts!.Skip(1).Select(mount => mount.MountPath));
-        Assert.Equal(paths.Split(' ')[^1], StoreMount.ForUndo(task).Directory);
+        Assert.Equal(paths.Split(' ')[^1], StoreMount.ForOwnStore(task).Directory);
     }
 
     [Theory]
@@ -76,7 +76,7 @@ public sealed class InPlaceObjectTests
         var secrets = ContainerOf(task).Env!.ToDictionary(one => one.Name, one => one.ValueFrom?.SecretKeyRef?.Name);
 
         Assert.Equal("theirs", secrets["AWS_ACCESS_KEY_ID"]);
-        Assert.Equal(own, StoreMount.ReadForUndo(task, "AWS_ACCESS_KEY_ID", secrets.GetValueOrDefault));
+        Assert.Equal(own, StoreMount.ReadForOwnStore(task, "AWS_ACCESS_KEY_ID", secrets.GetValueOrDefault));
 
         static BackupStore BucketWith(string? secret) =>
             new() { S3 = new() { Bucket = "b", CredentialsSecret = secret is null ? null : new() { Name = secret } } };

@@ -35,7 +35,7 @@ sealed class PlayedRestore(RunWorld world, ContainerStart start, JobTask task)
         }
 
         // An earlier recovery has used the same time. The user of a world answers a question only once.
-        if (task is { Source.Time: not (null or "latest"), Recovery: var (uid, approval) }
+        if (task is { Source.Time: not (null or "latest"), Recovery: var (uid, approval, _) }
             && !World.Backups.WasRecoveryApproved)
         {
             var code = $"yes-{uid}";

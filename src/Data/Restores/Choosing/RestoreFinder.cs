@@ -56,6 +56,22 @@ public sealed class RestoreFinder(IStore store, CancellationToken token)
         }
     }
 
+    /// <summary>
+    /// Returns the newest restore point with keys among those of a cluster name that match; null if there is none.
+    /// Throws if the store may have one that cannot be read.
+    /// </summary>
+    /// <param name="matches">Gets a point's cluster and its time.</param>
+    internal RestorePoint? FindNewest(string ns, string name, Func<BackupOwner, DateTimeOffset, bool> matches)
+    {
+        var contents = Read(new LatestRequest { Cluster = name }).Filter(owner => owner.Name == name, ns);
+        var newest = new Timeline(contents, KeyChoice.None).ListPoints(DateTimeOffset.MaxValue, DateTimeOffset.MaxValue)
+            .Where(point => point.Keys != 0 && matches(point.Owner, point.At))
+            .MaxBy(point => point.At);
+        var damaged = contents.Backups.LastOrDefault(one => one.Damage is not null
+            && matches(one.Id.Owner, one.Id.StartedAt));
+        return newest ?? ((damaged?.Damage ?? contents.HistoryError) is { } error ? throw error : null);
+    }
+
     StoreContents Read(LatestRequest request)
     {
         TransferException? damage = null;

@@ -1,12 +1,14 @@
 using System.Security.Cryptography;
+using Slotwise.Data.Catalogue;
 using Slotwise.Data.Restores.Choosing;
+using Slotwise.Data.Restores.Writing;
+using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Restores.Jobs;
 
 /// <summary>
-/// Stops a recovery that would drop what the lost cluster had, until the user approves. A recovery is a restore into a
-/// new cluster that continues the source's backups: it has the same name, namespace and store. Any other new cluster is
-/// a copy, which takes nothing's place.
+/// Stops a restore into a new cluster that would drop what a lost cluster had, until the user approves. The lost
+/// cluster had the same name and namespace, and backed up to the same store.
 /// </summary>
 /// <param name="ClusterUid">Binds an approval to one cluster, so one that is left in Git approves no later one.</param>
 /// <param name="Approval">The value of the cluster's annotation, or null.</param>
@@ -14,30 +16,38 @@ public sealed record RecoveryGuard(string Namespace, string Cluster, string Clus
 {
     const string Annotation = "slotwise.dev/approve-recovery";
 
-    /// <summary>Throws if restoring the chosen data needs an approval that the user has not given.</summary>
+    /// <summary>Where the cluster backs up to; null if that is the source's store.</summary>
+    public StoreAddress? OtherStore { get; init; }
+
+    /// <summary>Throws if restoring a backup or a time needs an approval that the user has not given.</summary>
     /// <param name="isExplicit">Whether the user named an ID or a time, rather than <c>latest</c>.</param>
-    internal void Check(ChosenSource chosen, bool isExplicit)
+    /// <returns>A warning if the cluster's own backups could not be read; otherwise null.</returns>
+    internal string? Check(ChosenSource chosen, bool isExplicit, IStore source, CancellationToken token)
     {
-        if (chosen.FindWrittenAt(Namespace, Cluster) is null
-            || FindQuestion(chosen, isExplicit) is not var (subject, problem, consequence))
+        if (OtherStore is not null || chosen.FindWrittenAt(Namespace, Cluster) is null)
         {
-            return;
+            var point = chosen.Point!;
+            return CheckForeign($"{point}", point.At, isExplicit ? null : point.Owner, source, token);
         }
 
-        var digest = SHA256.HashData(Encoding.UTF8.GetBytes($"{ClusterUid} {chosen.Point} {subject}"));
-        var code = $"yes-{Convert.ToHexStringLower(digest, 0, 5)}";
-        if (Approval != code)
-        {
-            throw new TransferException(
-                Failure.RecoveryNeedsApproval,
-                $"{problem}. To {consequence}, run kubectl annotate rediscluster.redis.slotwise.dev {Cluster} "
-                + $"-n {Namespace} --overwrite {Annotation}={code}");
-        }
+        Ask($"{chosen.Point}", FindQuestion(chosen, isExplicit));
+        return null;
     }
+
+    /// <summary>Does the same for plain files. Files without a time count as older than any cluster.</summary>
+    internal string? Check(CheckedFiles files, IStore source, CancellationToken token) => CheckForeign(
+        RestoreSource.NameOf(backup: null, files),
+        files.Surveys.Max(survey => survey.File.Provenance.WrittenAt) ?? DateTimeOffset.MinValue,
+        continued: null,
+        source,
+        token);
+
+    /// <summary>Does the same for a cluster that would start empty, as its source has no backup.</summary>
+    internal void CheckEmptyStart(IStore source, CancellationToken token) =>
+        CheckForeign("nothing", DateTimeOffset.MinValue, continued: null, source, token);
 
     static Question? FindQuestion(ChosenSource chosen, bool isExplicit) => (isExplicit, chosen.Skipped) switch
     {
-        // The subject is the cluster, and not its newest second: that still changes if the cluster runs elsewhere.
         (true, { Successor: { FollowSameSource: true } writes }) => new(
             $"{writes.Owner.CreatedAt}",
             $"an earlier recovery has used this source, and {writes.Warning}. To keep those writes, give "
@@ -52,6 +62,63 @@ public sealed record RecoveryGuard(string Namespace, string Cluster, string Clus
         _ => null,
     };
 
-    /// <param name="Subject">Identifies what would be dropped, so that an approval covers nothing else.</param>
+    /// <summary>
+    /// Checks a source that is not among the cluster's own backups. Those do not record such an origin, so the source
+    /// counts as a leftover if it is older than the lost cluster itself.
+    /// </summary>
+    /// <param name="continued">
+    /// For <c>latest</c>: the source's cluster, which may have continued its backups in the other store.
+    /// </param>
+    string? CheckForeign(
+        string name, DateTimeOffset writtenAt, BackupOwner? continued, IStore source, CancellationToken token)
+    {
+        RestorePoint? lost;
+        try
+        {
+            using var other = OtherStore?.Open();
+            lost = new RestoreFinder(other ?? source, token).FindNewest(Namespace, Cluster, IsLater);
+        }
+        catch (TransferException error)
+        {
+            // An outage may hide the lost cluster. A refusal is usual, as the Job's login is meant for the source.
+            var doubt = $"it is unknown whether spec.backup.store has newer keys of {Cluster} ({error.Message})";
+            Ask("any", error.IsTransient ? new("outage", doubt, "restore without waiting for that store") : null);
+            return doubt;
+        }
+
+        Ask(name, lost is null ? null : new(
+            $"{lost.Owner.CreatedAt}",
+            $"the source lacks the keys that an earlier cluster of this name had at {HistoryTime.Format(lost.At)}, "
+            + "which are in spec.backup.store. To keep them, give spec.restoreFrom only that store, "
+            + $"cluster: {Cluster} and time: latest{(lost.Id is null ? "" : $", or that store and id: {lost.Id}")}",
+            "discard them"));
+        return null;
+
+        bool IsLater(BackupOwner owner, DateTimeOffset at) => HistoryTime.Of(owner.CreatedAt) > writtenAt
+            || (continued is not null && SameNameClusters.AreSame(owner, continued) && at > writtenAt);
+    }
+
+    void Ask(string source, Question? question)
+    {
+        if (question is not var (subject, problem, consequence))
+        {
+            return;
+        }
+
+        var digest = SHA256.HashData(Encoding.UTF8.GetBytes($"{ClusterUid} {source} {subject}"));
+        var code = $"yes-{Convert.ToHexStringLower(digest, 0, 5)}";
+        if (Approval != code)
+        {
+            throw new TransferException(
+                Failure.RecoveryNeedsApproval,
+                $"{problem}. To {consequence}, run kubectl annotate rediscluster.redis.slotwise.dev {Cluster} "
+                + $"-n {Namespace} --overwrite {Annotation}={code}");
+        }
+    }
+
+    /// <param name="Subject">
+    /// Identifies what would be dropped, so that an approval covers nothing else. For writes it is their cluster, and
+    /// not its newest second, which still changes if that cluster runs elsewhere.
+    /// </param>
     sealed record Question(string Subject, string Problem, string Consequence);
 }

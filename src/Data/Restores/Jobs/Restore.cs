@@ -39,7 +39,7 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
     /// <summary>The new cluster's name, if it may start without data when the store has no backup; else null.</summary>
     public string? MayStartEmptyAs { get; init; }
 
-    /// <summary>Null if the new cluster does not back up to the source's store, and so is only a copy.</summary>
+    /// <summary>Null if the new cluster has no backups, which would show what a lost cluster had.</summary>
     public RecoveryGuard? Guard { get; init; }
 
     public bool HasStartedEmpty { get; private set; }
@@ -85,24 +85,24 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
         }
 
         var chosen = Choose(hasKeys ? begun?.Split(ChoiceSeparator)[0] : null, isUntouched: begun is null, token);
+
+        // A cluster with keys resumes a restore that has passed this guard, or is refused below for another source.
+        var guard = hasKeys ? null : Guard;
         HasStartedEmpty = chosen is null;
         if (chosen is null)
         {
+            guard?.CheckEmptyStart(Store, token);
             return null;
         }
 
-        // A cluster with keys resumes a restore that has passed this check, or is refused below for another source.
-        if (!hasKeys)
-        {
-            Guard?.Check(chosen, IsExplicit);
-        }
-
+        var doubt = chosen.Point is null ? null : guard?.Check(chosen, IsExplicit, Store, token);
         Chosen = chosen;
         var (backup, moment) = (chosen.Backup, chosen.Moment);
         using var input = new InputFiles(restoreFrom.Key, import.Progress, token);
         using var replayed = moment is null ? null : restoreFrom.Replay(moment, import.Choice, import.Progress, token);
         var opened = replayed?.Files ?? restoreFrom.Open(input, backup, token);
         var files = await import.CheckAsync(opened, isNewCluster: true, token);
+        doubt = chosen.Point is null ? guard?.Check(files, Store, token) : doubt;
         var source = (moment?.Id ?? RestoreSource.NameOf(backup, files)) + DescribeChoice();
 
         // Check again whether the cluster has keys, because validating the files may have taken an hour.
@@ -126,6 +126,7 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
             backup is { Consistent: false } ? $"its shards are of different moments{why}" : null,
             IsExplicit ? null : chosen.Skipped.Undone,
             IsExplicit ? null : chosen.Skipped.MissedRestore,
+            doubt,
         ];
         return result with { Warnings = [.. result.Warnings, .. warnings.OfType<string>()] };
     }

@@ -37,8 +37,12 @@ public sealed record JobTask(string Namespace, string Cluster, BackupStore Store
 
     public InPlaceTask? InPlace { get; init; }
 
-    /// <summary>Set if a new cluster backs up to the store that it restores from.</summary>
+    /// <summary>Set if a new cluster has backups of its own, and so may take the place of a lost one.</summary>
     public RecoveryTask? Recovery { get; init; }
+
+    /// <summary>The store of the cluster's own backups, if a restore needs it besides that of its source.</summary>
+    [JsonIgnore]
+    public BackupStore? OwnStore => InPlace?.UndoStore ?? Recovery?.Store;
 
     /// <summary>
     /// The settings for replaying archived writes in a point-in-time restore; null if the pod has no loader container.
@@ -60,7 +64,8 @@ public sealed record ReplayTask(string Restore, long? Memory, int? Processors, s
 }
 
 /// <summary>What the Job of <c>spec.restoreFrom</c> needs to ask for the user's approval, and to check it.</summary>
-public sealed record RecoveryTask(string ClusterUid, string? Approval);
+/// <param name="Store">Where the cluster backs up to; null if that is the source's folder.</param>
+public sealed record RecoveryTask(string ClusterUid, string? Approval, BackupStore? Store);
 
 /// <summary>The extra instructions for the Job of a RedisRestore, which restores into a running cluster.</summary>
 /// <param name="Run">The ID of this execution of the RedisRestore (<see cref="RestoreRun.Id"/>).</param>

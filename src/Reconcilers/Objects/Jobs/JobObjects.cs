@@ -188,7 +188,7 @@ public static class JobObjects
             [RedisClusterLabels.ManagedBy] = RedisClusterLabels.ManagedByValue,
         };
         labels.Remove(RedisClusterLabels.Cluster);
-        if ((task.Store.Azure?.Endpoint ?? task.InPlace?.UndoStore?.Azure?.Endpoint) is not null)
+        if ((task.Store.Azure?.Endpoint ?? task.OwnStore?.Azure?.Endpoint) is not null)
         {
             labels.TryAdd("azure.workload.identity/use", "true");
         }
@@ -234,8 +234,8 @@ public static class JobObjects
     internal static IEnumerable<(string Path, V1Volume Volume)> VolumesOf(JobTask task)
     {
         yield return (SecretDirectory, new() { Name = "job", Secret = new(JobSecret.NameOf(task.Cluster)) });
-        var undoVolumes = task.InPlace?.UndoStore is { } undo ? VolumesOf(undo, StoreMount.ForUndo(task)) : [];
-        foreach (var volume in VolumesOf(task.Store, StoreMount.Primary).UnionBy(undoVolumes, one => one.Path))
+        var ownVolumes = task.OwnStore is { } own ? VolumesOf(own, StoreMount.ForOwnStore(task)) : [];
+        foreach (var volume in VolumesOf(task.Store, StoreMount.Primary).UnionBy(ownVolumes, one => one.Path))
         {
             yield return volume;
         }
@@ -277,8 +277,8 @@ public static class JobObjects
     }
 
     static IEnumerable<V1EnvVar> CredentialVariables(JobTask task) => CredentialVariables(task.Store).Concat(
-        from login in task.InPlace?.UndoStore is { } undo ? CredentialVariables(undo) : []
-        select login with { Name = StoreMount.ForUndo(task).Prefix + login.Name });
+        from login in task.OwnStore is { } own ? CredentialVariables(own) : []
+        select login with { Name = StoreMount.ForOwnStore(task).Prefix + login.Name });
 
     public static IEnumerable<V1EnvVar> CredentialVariables(BackupStore store)
     {

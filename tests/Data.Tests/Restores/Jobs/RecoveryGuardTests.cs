@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Slotwise.Data.Backups;
+using Slotwise.Data.Stores;
 using Slotwise.Data.Tests.History;
 using Slotwise.Redis;
 
@@ -90,6 +91,93 @@ public sealed class RecoveryGuardTests : InPlaceTest
     }
 
     [Theory]
+    [InlineData("id")]
+    [InlineData("latest")]
+    [InlineData("files")]
+    public async Task A_source_that_is_left_in_another_store_waits_too(string kind)
+    {
+        await using var cluster = await LocalCluster.StartAsync(Server);
+        using var own = new TestStore();
+        var january = await BackUpAsync(cluster, "January");
+        var file = Store.Add(TestStore.Rdb([0, 5, .. "month"u8, 7, .. "January"u8])).Stored.Name;
+        var source = kind == "files" ? Latest with { Id = null, Files = [file] } : kind == "id" ? january : Latest;
+        await ServeAsync(cluster, await RecoverAsync(cluster, source, Elsewhere("second")), "June", own);
+
+        var question = await RefuseAsync(cluster, source, Elsewhere("third"));
+
+        var kept = Latest with { Store = own.Store, Cluster = Find(@"cluster: (\S+)", question) };
+        await RecoverAsync(cluster, kept with { WantsNewestSecond = true }, Guard("third"));
+        Assert.Equal("June", await ReadAsync(cluster));
+        await RecoverAsync(cluster, source, Elsewhere("third", question));
+        Assert.Equal("January", await ReadAsync(cluster));
+        await RefuseAsync(cluster, source, Elsewhere("fourth", question));
+
+        RecoveryGuard Elsewhere(string uid, string? question = null) =>
+            Guard(uid, question) with { OtherStore = new(own.Root) };
+    }
+
+    [Fact]
+    public async Task A_store_that_the_cluster_has_left_and_a_mistyped_one_wait_too()
+    {
+        await using var cluster = await LocalCluster.StartAsync(Server);
+        using var own = new TestStore();
+        using var mistyped = new TestStore();
+        var guard = Guard("second") with { OtherStore = new(own.Root) };
+        var january = await BackUpAsync(cluster, "January");
+        await RunAsync(cluster, "SET month June");
+        await own.BackUpAsync(cluster);
+
+        var question = await RefuseAsync(cluster, Latest, guard);
+
+        var june = Latest with { Store = own.Store, Id = Find(@"and id: (\S+)\. ", question) };
+        await RecoverAsync(cluster, june, Guard("second"));
+        Assert.Equal("June", await ReadAsync(cluster));
+        await RecoverAsync(cluster, january, guard);
+        Assert.Equal("January", await ReadAsync(cluster));
+        await cluster.FlushAsync();
+        var start = new Restore(new Import(cluster.ListAsync), Latest with { Store = mistyped.Store })
+        {
+            MayStartEmptyAs = "orders",
+            Guard = guard,
+        };
+        await TestStore.FailsAsync(Failure.RecoveryNeedsApproval, "earlier cluster", start.RunAsync(default));
+    }
+
+    [Fact]
+    public async Task A_copy_that_is_refreshed_from_a_newer_source_does_not_wait()
+    {
+        await using var cluster = await LocalCluster.StartAsync(Server);
+        using var own = new TestStore();
+        var guard = Guard("copy") with { OtherStore = new(own.Root) };
+        await BackUpAsync(cluster, "January");
+        await ServeAsync(cluster, await RecoverAsync(cluster, Latest, guard), "test data", own);
+        await BackUpAsync(cluster, "February");
+
+        await RecoverAsync(cluster, Latest, guard);
+
+        Assert.Equal("February", await ReadAsync(cluster));
+    }
+
+    [Fact]
+    public async Task An_own_store_that_refuses_the_job_is_a_warning_and_one_that_is_down_a_question()
+    {
+        await using var cluster = await LocalCluster.StartAsync(Server);
+        var january = await BackUpAsync(cluster, "January");
+        await cluster.FlushAsync();
+        var refusing = Guard("second") with { OtherStore = new("ftp://backups") };
+        var result = await new Restore(new Import(cluster.ListAsync), january) { Guard = refusing }.RunAsync(default);
+        Assert.Contains(result!.Warnings, warning => warning.StartsWith("it is unknown whether spec.backup.store"));
+
+        // The store fails only when the cluster's own backups are listed, after the files have been checked.
+        var file = Store.Add(TestStore.Rdb([0, 5, .. "month"u8, 4, .. "June"u8])).Stored.Name;
+        var source = new RestoreSource(new UnlistableStore(Store.Store), Key: null) { Files = [file] };
+        var question = await RefuseAsync(cluster, source, Guard("third"));
+
+        await RecoverAsync(cluster, source, Guard("third", question));
+        Assert.Equal("June", await ReadAsync(cluster));
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Latest_waits_while_it_would_undo_an_exact_restore(bool ofSomeKeys)
@@ -171,5 +259,25 @@ public sealed class RecoveryGuardTests : InPlaceTest
         {
             RestoredFrom = recovery.FindOrigin("shop", "orders"),
         }.RunAsync(default);
+    }
+
+    sealed class UnlistableStore(IStore store) : IStore
+    {
+        public string Location => store.Location;
+
+        public IEnumerable<StoredFile> List(string prefix, CancellationToken token) => prefix == "orders-"
+            ? throw new TransferException(Failure.StoreUnavailable, "the store does not answer")
+            : store.List(prefix, token);
+
+        public long SizeOf(string name, CancellationToken token) => store.SizeOf(name, token);
+
+        public Stream Read(StoredFile file, CancellationToken token) => store.Read(file, token);
+
+        public void Write(string name, long maxSize, Action<Stream> write, CancellationToken token) =>
+            store.Write(name, maxSize, write, token);
+
+        public void Delete(string name, CancellationToken token) => store.Delete(name, token);
+
+        public void Dispose() => store.Dispose();
     }
 }
