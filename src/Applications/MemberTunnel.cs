@@ -1,13 +1,19 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 
 namespace Slotwise.Applications;
 
 /// <summary>Supplies StackExchange.Redis with its connections, but only to known cluster members.</summary>
 sealed class MemberTunnel(Membership membership, Dialer dialer) : Library.Configuration.Tunnel
 {
-    readonly ConcurrentDictionary<(EndPoint, Library.ConnectionType), Stream> _streams = [];
+    /// <summary>
+    /// Every stream, as the library closes none, and may dial a server twice at once and keep either connection. The
+    /// references are weak, so that broken streams do not pile up.
+    /// </summary>
+    readonly ConditionalWeakTable<Stream, ListedMember> _streams = [];
+
     readonly ConcurrentDictionary<ListedMember, RedisException> _failures = [];
     volatile bool _isClosed;
 
@@ -28,7 +34,7 @@ sealed class MemberTunnel(Membership membership, Dialer dialer) : Library.Config
         try
         {
             var stream = await dialer.OpenAsync(member, membership, cancellationToken);
-            _streams[(endpoint, connectionType)] = stream;
+            _streams.Add(stream, member);
             if (_isClosed)
             {
                 await stream.DisposeAsync();
@@ -46,16 +52,16 @@ sealed class MemberTunnel(Membership membership, Dialer dialer) : Library.Config
     /// <summary>Closes the connections to a member. The library then opens new ones.</summary>
     public void Disconnect(ListedMember member)
     {
-        foreach (var type in Enum.GetValues<Library.ConnectionType>())
+        foreach (var (stream, _) in _streams.Where(entry => entry.Value == member))
         {
-            _streams.GetValueOrDefault((member.Address, type))?.Dispose();
+            stream.Dispose();
         }
     }
 
     public void Close()
     {
         _isClosed = true;
-        foreach (var stream in _streams.Values)
+        foreach (var (stream, _) in _streams)
         {
             stream.Dispose();
         }
