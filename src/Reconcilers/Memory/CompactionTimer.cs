@@ -20,9 +20,14 @@ public sealed class CompactionTimer
     readonly SortedDictionary<string, PodHistory> _pods = new(StringComparer.Ordinal);
 
     /// <summary>Records the server's latest poll, and returns whether the server should be replaced now.</summary>
-    /// <param name="isHarmful">Whether the server is fragmented and its shard's maxmemory is lowered.</param>
-    public bool Update(MemoryTracker server, bool isHarmful)
+    /// <param name="isLowered">Whether the maxmemory of the server's shard is lowered.</param>
+    /// <remarks>
+    /// A server stays due while it is fragmented. Each step of a compaction frees some memory, so maxmemory may rise
+    /// for a moment, and the shard would otherwise be left with one fragmented server that keeps lowering it.
+    /// </remarks>
+    public bool Update(MemoryTracker server, bool isFragmented, bool isLowered)
     {
+        var isHarmful = isFragmented && isLowered;
         var (now, process) = (server.AnsweredAt!.Value, server.Info.RunId);
         var pod = _pods.GetValueOrDefault(server.Pod) ?? new(process);
         if (pod.Process != process)
@@ -39,7 +44,7 @@ public sealed class CompactionTimer
             Replacements = replacements,
             Since = since,
             HarmfulAt = isHarmful ? now : pod.HarmfulAt,
-            IsDue = (now - since)?.TotalSeconds >= delay,
+            IsDue = (isFragmented && pod.IsDue) || (now - since)?.TotalSeconds >= delay,
         };
         return pod.IsDue;
     }

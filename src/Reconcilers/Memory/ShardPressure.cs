@@ -78,7 +78,7 @@ public sealed class ShardPressure
         ToCompact =
         [
             .. from server in servers
-               where _compaction.Update(server, isHarmful: _maxMemory.IsLowered && fragmented.Contains(server))
+               where _compaction.Update(server, fragmented.Contains(server), _maxMemory.IsLowered)
                select server.Pod,
         ];
         var pressure = _maxMemory.IsLowered && servers is not []

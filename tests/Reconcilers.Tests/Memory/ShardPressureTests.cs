@@ -355,6 +355,36 @@ public sealed class ShardPressureTests
     }
 
     [Fact]
+    public void A_server_stays_due_for_replacement_until_it_is_no_longer_fragmented()
+    {
+        _replica.CanDefragment = false;
+        Run(2);
+        _replica.Fragmentation = 50;
+        Run(35);
+
+        _replica.Fragmentation = 25;
+        Run(10, () => Assert.Equal(["replica"], _pressure.ToCompact));
+        Assert.Equal(Configured, _master.MaxMemory);
+        _replica.Fragmentation = 0;
+        Run(1);
+
+        Assert.Empty(_pressure.ToCompact);
+    }
+
+    [Fact]
+    public void Short_peaks_of_fragmentation_replace_no_server()
+    {
+        _replica.CanDefragment = false;
+        Run(2);
+        foreach (var (mebibytes, seconds) in new[] { (50, 20), (25, 10), (50, 20), (25, 10) })
+        {
+            _replica.Fragmentation = mebibytes;
+            Run(seconds, () => Assert.Empty(_pressure.ToCompact));
+            Assert.Equal(mebibytes == 50, _master.MaxMemory < Configured);
+        }
+    }
+
+    [Fact]
     public void Fragmentation_that_costs_no_capacity_replaces_no_server()
     {
         (_master.CanDefragment, _master.Fragmentation) = (false, 25);
