@@ -403,7 +403,10 @@ read_node() {
                 *) has_my_slots "$@" || return 0 ;;
             esac
             # A node that took over got a new epoch above all others. One with a lower epoch had the slots before.
-            if [ "$epoch" -gt "$my_epoch" ]; then
+            # A replica of this node is elected with the same epoch if this node failed before it could announce it.
+            newer_from=$((my_epoch + 1))
+            case ",$flags, $followers " in *,myself,*" $name "*) newer_from=$my_epoch ;; esac
+            if [ "$epoch" -ge "$newer_from" ]; then
                 replaced=yes
                 [ "$epoch" -le "$owner_epoch" ] || owner=$claimant owner_epoch=$epoch
             else

@@ -252,7 +252,8 @@ sealed class GateInquiry
                 ? _was.Slots.Overlaps(node.Slots) || _successors.Contains(_ids.NameOf(node.Id, node.Hostname))
                 : WasMaster && _was.Slots.Except(node.Slots).IsEmpty)))
         {
-            var isNewer = node.ConfigEpoch > MyEpoch;
+            var wasMyReplica = node.IsMyself && _followers.Contains(_ids.NameOf(node.Id, node.Hostname));
+            var isNewer = node.ConfigEpoch >= MyEpoch + (wasMyReplica ? 0 : 1);
             answer = answer with
             {
                 Owner = isNewer && !(answer.Owner?.Epoch >= node.ConfigEpoch) ? (node.Id, node.ConfigEpoch) : answer.Owner,
