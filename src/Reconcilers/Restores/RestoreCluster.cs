@@ -98,14 +98,10 @@ public static class RestoreCluster
                 + (marker.SecondsLeft > 0 ? $", {marker.SecondsLeft} s left" : "")
             : null;
 
-    /// <summary>
-    /// Returns null if the Job cannot look for backups of a lost cluster: the cluster has no store, or the Job would
-    /// need two PVCs, which may be bound to different nodes.
-    /// </summary>
+    /// <summary>Returns null if the cluster has no store in which a lost cluster may have left backups.</summary>
     static RecoveryTask? FindRecovery(ClusterView view, BackupStore source)
     {
-        if (view.Spec.Backup?.Store is not { } own
-            || (own.Volume is not null && source.Volume is not null && own.Volume != source.Volume))
+        if (view.Spec.Backup?.Store is not { } own)
         {
             return null;
         }
@@ -153,7 +149,7 @@ public static class RestoreCluster
             { Report.Reason: "UnknownFormat" } when !isOutdated => Start(task with { HasLoader = true }),
             { IsRunning: true } => Wait(DescribeProgress(view) ?? "the files are being checked"),
             { Report: { } report } when !isOutdated => Refuse(report.Reason, report.Message),
-            _ when run.IdleFor(seen.At) > StartTimeout && !isOutdated => Refuse("JobFailed", run.Problem),
+            _ when run.IdleFor(seen.At) > StartTimeout && !isOutdated => Refuse("JobFailed", Explain(run, task)),
             _ => Wait(run.DescribeWait("restore", seen.At)),
         };
         var idleTime = (seen.At - run.FinishedAt) ?? (run.IsRunning ? null : run.IdleFor(seen.At));
@@ -170,6 +166,15 @@ public static class RestoreCluster
             return Wait($"Job {job.Metadata.Name} starts") with { Steps = [new CreateOnce<V1Job>(job)] };
         }
     }
+
+    /// <summary>Returns why the Job does not run, with a way out if that may be the cluster's own PVC.</summary>
+    static string Explain(JobRun run, JobTask task) =>
+        task.OwnStore?.Volume is { } own
+        && own != task.Store.Volume
+        && run.Pods.Any(pod => pod.Status?.Phase == "Pending")
+            ? $"{run.Problem.TrimEnd('.')}. The Job also mounts PVC {own.ClaimName}, to look for newer keys of an "
+                + "earlier cluster. If it cannot, and you need no such keys, remove spec.backup until the restore ends"
+            : run.Problem;
 
     /// <summary>
     /// Whether the restore Job's ACL user is still in the credentials Secret, from which it is removed only after all

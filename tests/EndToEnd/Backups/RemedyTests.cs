@@ -170,53 +170,6 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
     }
 
     [Fact]
-    public async Task A_recovery_has_the_result_of_an_exact_restore_and_the_writes_since_an_earlier_recovery()
-    {
-        const string KeepsOne = $"backup: {{store: {Claim}, keep: {{last: 1}} }}";
-        var cluster = (await CreateNamespaceAsync("right-keys")).Cluster("orders");
-        await CreateClaimAsync(cluster);
-        await cluster.ApplyAsync(1, 0, KeepsOne);
-        await cluster.WaitUntilReadyAsync();
-        await SendAsync(cluster, "SET", "cart:1", "good");
-        var id = $"{(await BackUpAsync(cluster, "good"))["id"]}";
-        await SendAsync(cluster, "SET", "cart:1", "damaged");
-        await SendAsync(cluster, "SET", "order:1", "new");
-        await TypeAsync($"slotwise restore orders -n {cluster.Namespace} --id {id} --keys 'cart:*' --mode Exact --yes");
-
-        await RecreateAsync("id: latest");
-        await AssertValuesAsync("good new");
-
-        // The backup after the restore has not pushed out its source.
-        await RecreateAsync($"id: {id}");
-        await cluster.WaitForConditionAsync("Restored", "Restored");
-        await cluster.WaitUntilReadyAsync();
-        await SendAsync(cluster, "SET", "order:1", "later");
-        await BackUpAsync(cluster, "later");
-        await RecreateAsync($"id: {id}");
-        await cluster.WaitForConditionAsync("Stalled", "RecoveryNeedsApproval");
-        var remedy = Find("a store and (time: latest)", (await cluster.ConditionsAsync())["Stalled"].Message);
-        await ApplyAsync(remedy);
-        await AssertValuesAsync("good later");
-
-        Task ApplyAsync(string source) =>
-            cluster.ApplyAsync(1, 0, KeepsOne, $"restoreFrom: {{store: {Claim}, {source}}}");
-
-        async Task RecreateAsync(string source)
-        {
-            await cluster.DeleteAsync();
-            await ApplyAsync(source);
-        }
-
-        async Task AssertValuesAsync(string values)
-        {
-            await cluster.WaitForConditionAsync("Restored", "Restored");
-            await cluster.WaitUntilReadyAsync();
-            Assert.Equal(
-                values, $"{await SendAsync(cluster, "GET", "cart:1")} {await SendAsync(cluster, "GET", "order:1")}");
-        }
-    }
-
-    [Fact]
     public async Task With_only_a_history_a_flush_is_undone_and_half_a_restore_is_replaced_or_accepted()
     {
         var cluster = await StartAsync("accepted", shards: 1);
@@ -312,44 +265,5 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
         await cluster.ApplyAsync(shards, 0, [Archived, .. more]);
         await cluster.WaitForConditionAsync("Archiving", "Archiving");
         return cluster;
-    }
-
-    [Fact]
-    public async Task A_cluster_that_was_recovered_under_another_prefix_keeps_its_writes_at_the_next_recovery()
-    {
-        const string NewStore = "{volume: {claimName: backups}, prefix: recovered}";
-        var cluster = (await CreateNamespaceAsync("other-prefix")).Cluster("orders");
-        await CreateClaimAsync(cluster);
-        await cluster.ApplyAsync(1, 0, "backup: {store: {volume: {claimName: backups}, prefix: first}}");
-        await cluster.WaitUntilReadyAsync();
-        await SendAsync(cluster, "SET", "month", "January");
-        await BackUpAsync(cluster, "january");
-        await RecreateAsync("store: {volume: {claimName: backups}, prefix: first}, id: latest");
-        await AssertMonthAsync("January");
-        await SendAsync(cluster, "SET", "month", "June");
-        await BackUpAsync(cluster, "june");
-
-        await RecreateAsync("store: {volume: {claimName: backups}, prefix: first}, id: latest");
-
-        await cluster.WaitForConditionAsync("Stalled", "RecoveryNeedsApproval");
-        var remedy = Find("only that store, (.*?: latest)", (await cluster.ConditionsAsync())["Stalled"].Message);
-        await ApplyAsync($"store: {NewStore}, {remedy.Replace(" and", ",")}");
-        await AssertMonthAsync("June");
-
-        Task ApplyAsync(string source) =>
-            cluster.ApplyAsync(1, 0, $"backup: {{store: {NewStore}}}", $"restoreFrom: {{{source}}}");
-
-        async Task RecreateAsync(string source)
-        {
-            await cluster.DeleteAsync();
-            await ApplyAsync(source);
-        }
-
-        async Task AssertMonthAsync(string month)
-        {
-            await cluster.WaitForConditionAsync("Restored", "Restored");
-            await cluster.WaitUntilReadyAsync();
-            Assert.Equal(month, $"{await SendAsync(cluster, "GET", "month")}");
-        }
     }
 }

@@ -98,9 +98,10 @@ public sealed class ClusterJobTests
     }
 
     [Fact]
-    public void A_restore_looks_into_the_cluster_s_own_store_unless_that_needs_a_second_claim()
+    public void A_restore_looks_into_the_cluster_s_own_store()
     {
         var staging = Store with { Prefix = "staging" };
+        var claim = new BackupStore { Volume = new() { ClaimName = "another" } };
         var bucket = new BackupStore
         {
             S3 = new() { Bucket = "backups", CredentialsSecret = new() { Name = "login" } },
@@ -110,7 +111,8 @@ public sealed class ClusterJobTests
         Assert.Equal(staging, RecoveryOf(staging)!.Store);
         Assert.Equal(bucket, RecoveryOf(bucket)!.Store);
         Assert.Contains(ContainerOf(bucket).Env!, one => one.ValueFrom?.SecretKeyRef?.Name == "login");
-        Assert.Null(RecoveryOf(new() { Volume = new() { ClaimName = "another" } }));
+        Assert.Equal(claim, RecoveryOf(claim)!.Store);
+        Assert.Contains(ContainerOf(claim).VolumeMounts!, mount => mount.MountPath == "/undo-store");
         Assert.Null(RecoveryOf(own: null));
 
         static RecoveryTask? RecoveryOf(BackupStore? own) =>
