@@ -29,6 +29,13 @@ public sealed class ServerVersionTests
         Assert.Equal(expected, ServerVersion.FromImage(replica)!.CanReplicate(ServerVersion.FromImage(master)!));
 
     [Theory]
+    [InlineData("redis:8.8", false)]
+    [InlineData("valkey:7.2", false)]
+    [InlineData("valkey:8.0", true)]
+    public void Only_Valkey_8_and_later_tell_replicas_of_open_slots(string image, bool expected) =>
+        Assert.Equal(expected, ServerVersion.FromImage(image)!.ReplicatesOpenSlots);
+
+    [Theory]
     [InlineData("docker.io/library/redis:7.2.4-alpine", "Redis 7.2")]
     [InlineData("registry:5000/valkey/valkey:9.0@sha256:abc", "Valkey 9.0")]
     [InlineData("registry:5000/team/cache:latest", null)]

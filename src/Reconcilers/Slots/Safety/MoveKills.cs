@@ -91,9 +91,10 @@ public static class MoveKills
         && view.MembersOf(shard).Count(member => ServerHealth.IsServing(view, member))
             >= Math.Min(pods, view.Spec.ServersPerShard);
 
-    static StepOutcome Announce(int shard, MoveKill kill) => StepOutcome.Done(
-        "MoveInterrupted",
-        $"{kill.Pod} ran out of memory or crashed while slots moved. Shard {shard} moves no slot until its replicas "
-        + "are in sync, and no large key until it has more memory") with
-    { IsWarning = true };
+    static StepOutcome Announce(int shard, MoveKill kill)
+    {
+        var message = $"{kill.Pod} ran out of memory or crashed while slots moved. Shard {shard} moves no slot until "
+            + "its replicas are in sync, and no large key until it has more memory";
+        return StepOutcome.Done("MoveInterrupted", message) with { IsWarning = true };
+    }
 }

@@ -157,6 +157,7 @@ public sealed class MoveMemoryTests
     [Theory]
     [InlineData("revert")]
     [InlineData("image")]
+    [InlineData("no limit")]
     public void Small_keys_move_after_one_kill_once_the_replica_is_in_sync_and_not_after_two(string remedy)
     {
         var world = Formed("redis:7.0");
@@ -182,7 +183,12 @@ public sealed class MoveMemoryTests
         Assert.Equal((2, false), (kills, wasAlone));
         Assert.DoesNotContain(world.Commands, seen => seen.Command.Name == "MIGRATE");
 
-        world.Change(spec => remedy == "revert" ? spec with { Shards = 2 } : spec with { Image = "redis:7.2" });
+        world.Change(spec => remedy switch
+        {
+            "revert" => spec with { Shards = 2 },
+            "image" => spec with { Image = "redis:7.2" },
+            _ => spec with { Resources = new() { Requests = spec.Resources!.Limits } },
+        });
         world.Settle();
 
         world.AssertWhole(remedy == "revert" ? 2 : 1, 1);
