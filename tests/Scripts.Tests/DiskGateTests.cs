@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Slotwise.Redis;
 
 namespace Slotwise.Scripts.Tests;
@@ -25,35 +24,6 @@ public sealed class DiskGateTests
         await cluster.SettledAsync();
         Assert.True((await master.MyselfAsync()).IsMaster);
         Assert.Equal(("redis.conf", keys), (await master.StartedAsync(), await master.KeysAsync()));
-    }
-
-    /// <summary>The target of a move raises its epoch to take slots, and can be killed before announcing it.</summary>
-    [Theory]
-    [InlineData("busybox", "redis", "7.0")]
-    [InlineData("dash", "valkey", "9")]
-    public async Task A_master_follows_its_replica_that_was_elected_with_the_same_epoch(
-        string shell, string product, string version)
-    {
-        await using var cluster = await ScriptedCluster.FormAsync(shell, product, version, shards: 3, replicas: 1, Aof);
-        var (master, replica) = (cluster[0, 0], cluster[0, 1]);
-        await cluster.WriteAsync(master, 10);
-        await master.KillAsync();
-        await Eventually.HoldsAsync("the replica is elected", async () =>
-            await replica.MyselfAsync() is { IsMaster: true, Slots.IsEmpty: false } ? null : "it is not");
-        var keys = await cluster.WriteAsync(replica, 100, copies: 0);
-        var successor = await replica.MyselfAsync();
-        var table = Path.Combine(master.Data, "nodes.conf");
-        var epochs = new Regex(@"(?<= myself,master - \d+ \d+ |currentEpoch )\d+");
-        var saved = await File.ReadAllTextAsync(table);
-        Assert.Equal(2, epochs.Count(saved));
-        await File.WriteAllTextAsync(table, epochs.Replace(saved, $"{successor.ConfigEpoch}"));
-
-        await master.StartAsync();
-
-        await master.ReplacedAsync();
-        await cluster.SettledAsync();
-        Assert.Equal(successor.Id, (await master.MyselfAsync()).MasterId);
-        Assert.Equal((keys, keys), (await master.KeysAsync(), await replica.KeysAsync()));
     }
 
     /// <summary>Others ban a node that they forgot for a minute, and tell each other of the ban.</summary>

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Tests.Observed;
@@ -106,10 +107,23 @@ public sealed class GateSituationTests
             case Sibling.TookOver:
                 await sibling.AskAsync(ClusterCommands.Failover(FailoverMode.Takeover));
                 break;
+            case Sibling.TookOverInTie:
+                await sibling.AskAsync(ClusterCommands.Failover(FailoverMode.Takeover));
+                await RaiseSavedEpochAsync(cluster[0, 0], (await sibling.MyselfAsync()).ConfigEpoch);
+                break;
             case Sibling.Forgot:
                 await sibling.AskAsync("CLUSTER", "FORGET", killed.ToString());
                 break;
         }
+    }
+
+    static async Task RaiseSavedEpochAsync(ScriptedPod pod, long epoch)
+    {
+        var table = Path.Combine(pod.Data, "nodes.conf");
+        var epochs = new Regex(@"(?<= myself,master - \d+ \d+ |currentEpoch )\d+");
+        var saved = await File.ReadAllTextAsync(table);
+        Assert.Equal(2, epochs.Count(saved));
+        await File.WriteAllTextAsync(table, epochs.Replace(saved, $"{epoch}"));
     }
 
     static async Task ChangeVolumeAsync(ScriptedPod pod, VolumeState state)

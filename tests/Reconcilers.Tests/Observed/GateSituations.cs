@@ -66,6 +66,9 @@ static class GateSituations
                 (EverySecond with { Sibling = Sibling.None }, new(null, "redis.conf with keys")),
             ["file: the replica took over"] =
                 (Always with { Sibling = Sibling.TookOver }, new(null, "redis-replaced.conf as a replica")),
+            ["file: the replica took over, with the same epoch"] = (
+                EverySecond with { Sibling = Sibling.TookOverInTie },
+                new(null, "redis-replaced.conf as a replica")),
             ["file: the replica hangs"] = (Always with { Sibling = Sibling.Hangs }, new(ForTakeover, null)),
             ["file: the replica hangs, and another master answers"] =
                 (Always with { Sibling = Sibling.Hangs, Shards = 2 }, new(null, "redis.conf with keys")),
@@ -225,6 +228,9 @@ enum Sibling
     /// <summary>Its pod is gone, and its name too.</summary>
     Gone,
     TookOver,
+
+    /// <summary>The killed node had saved the same epoch, as it does to take slots, but had not announced it.</summary>
+    TookOverInTie,
 
     /// <summary>It was told to forget the killed node.</summary>
     Forgot,

@@ -18,7 +18,7 @@ public static class ScriptMigrations
     /// existing cluster's ConfigMap, as no pod tries it first. After changing gate.sh, enter its new hash here:
     /// GateSituationTests then runs it with the released scripts.
     /// </summary>
-    const string TestedGateHash = "d71f888e407de53e";
+    const string TestedGateHash = "3e2731410c2cd844";
 
     /// <summary>
     /// The hashes of the earlier gate.sh versions that can be replaced with the current one: script formats 2 to 5. The

@@ -4,6 +4,7 @@ using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Redis;
 using Slotwise.Simulation.Reconciles;
+using Slotwise.Simulation.Redis.Cluster;
 using Slotwise.Simulation.Redis.Data;
 using Slotwise.Simulation.Redis.Server;
 using Slotwise.Simulation.World;
@@ -66,7 +67,7 @@ public sealed class StartGateTests
         var volume = server.Setup.Volume;
         server.Kill();
         Assert.True(volume.TryLock(this));
-        ChangeSibling(world, sibling, situation.Sibling, server.View.Id);
+        ChangeSibling(world, sibling, situation.Sibling, server);
         ChangeVolume(world, volume, situation.Volume);
         if (situation.MayStartEmpty)
         {
@@ -105,7 +106,7 @@ public sealed class StartGateTests
         Assert.Equal(200, world.Server(master.Name).View.Keys.Count);
     }
 
-    static void ChangeSibling(ClusterCase world, ServerProcess sibling, Sibling change, NodeId killed)
+    static void ChangeSibling(ClusterCase world, ServerProcess sibling, Sibling change, ServerProcess killed)
     {
         switch (change)
         {
@@ -120,8 +121,13 @@ public sealed class StartGateTests
             case Sibling.TookOver:
                 world.Tell(sibling, "CLUSTER", "FAILOVER", "TAKEOVER");
                 break;
+            case Sibling.TookOverInTie:
+                world.Tell(sibling, "CLUSTER", "FAILOVER", "TAKEOVER");
+                var volume = killed.Setup.Volume;
+                volume.TryWrite(NodesFile.Name, NodesFile.Read(volume)!.WithMyEpoch(sibling.View.ConfigEpoch));
+                break;
             case Sibling.Forgot:
-                world.Tell(sibling, "CLUSTER", "FORGET", killed);
+                world.Tell(sibling, "CLUSTER", "FORGET", killed.View.Id);
                 break;
         }
     }

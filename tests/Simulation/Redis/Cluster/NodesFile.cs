@@ -65,6 +65,14 @@ public sealed class NodesFile
         return new NodesFile([.. nodes], CurrentEpoch, LastVoteEpoch, _migrating.Clear(), _importing.Clear());
     }
 
+    /// <summary>The same table for a server that has raised its epoch.</summary>
+    public NodesFile WithMyEpoch(long epoch) => new(
+        [.. Nodes.Select(node => node == Me ? node with { ConfigEpoch = epoch } : node)],
+        epoch,
+        LastVoteEpoch,
+        _migrating,
+        _importing);
+
     /// <summary>The same table for a server with another id.</summary>
     public NodesFile WithMyId(NodeId id) => With(node => node with
     {
