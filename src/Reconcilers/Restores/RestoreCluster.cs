@@ -160,8 +160,10 @@ public static class RestoreCluster
         {
             var job = JobObjects.Build(
                 seen.Cluster, seen.Cluster, started, settings, seen.Environment?.IsOpenShift == true);
-            var mounted = started.OwnStore is { Volume: not null } own ? own : started.Store;
-            job = StoreAffinity.Prefer(job, mounted, seen.Jobs!.MountedStores);
+
+            // If archivers have mounted both PVCs, the source's decides.
+            job = StoreAffinity.Prefer(job, started.OwnStore ?? started.Store, seen.Jobs!.MountedStores);
+            job = StoreAffinity.Prefer(job, started.Store, seen.Jobs.MountedStores);
             job = job with { Metadata = job.Metadata.With(JobAnnotations.InputHash.To(inputs)) };
             return Wait($"Job {job.Metadata.Name} starts") with { Steps = [new CreateOnce<V1Job>(job)] };
         }

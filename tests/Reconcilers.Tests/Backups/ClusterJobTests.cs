@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Slotwise.Entities;
+using Slotwise.Kubernetes.Apply;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Kubernetes.Stored;
 using Slotwise.Reconcilers.Failover;
@@ -95,6 +96,23 @@ public sealed class ClusterJobTests
             var steps = RestoreCluster.Plan(view.Build(), isSettled: true).Steps;
             return Assert.Single(steps.OfType<CreateOnce<V1Job>>()).Desired.Spec!.Template!.Spec!.Containers[0].Args!;
         }
+    }
+
+    [Theory]
+    [InlineData("backups")]
+    [InlineData("own")]
+    public void A_restore_with_two_claims_prefers_the_node_of_an_archiver_that_mounts_either(string mounted)
+    {
+        var label = ContentHash.Of(mounted);
+        var given = Closed(isHalf: true)
+            .Wants(spec => spec with { Backup = new() { Store = new() { Volume = new() { ClaimName = "own" } } } })
+            .Observed(seen => seen with { Jobs = seen.Jobs! with { MountedStores = [label] } });
+
+        var job = RestoreCluster.Plan(given.Build(), isSettled: true).Steps.OfType<CreateOnce<V1Job>>().Single();
+
+        var affinity = job.Desired.Spec!.Template!.Spec!.Affinity!.PodAffinity!;
+        var preferred = Assert.Single(affinity.PreferredDuringSchedulingIgnoredDuringExecution!);
+        Assert.Equal(label, preferred.PodAffinityTerm!.LabelSelector!.MatchLabels![RedisClusterLabels.Store]);
     }
 
     [Fact]
