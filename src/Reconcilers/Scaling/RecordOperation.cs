@@ -2,6 +2,7 @@ using Slotwise.Reconcilers.Balancing;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Volumes;
 
 namespace Slotwise.Reconcilers.Scaling;
 
@@ -29,7 +30,7 @@ public static class RecordOperation
             }
         }
 
-        if (view.StatefulSet(0) is not { } first)
+        if (view.StatefulSet(0) is not { } first || RecreateStatefulSets.AwaitsAnnotations(view, 0))
         {
             return RuleResult.Of(steps);
         }

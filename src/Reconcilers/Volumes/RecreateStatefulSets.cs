@@ -37,6 +37,16 @@ public static class RecreateStatefulSets
         select (saved is null ? null : Finish(view, saved))
             ?? RuleResult.Of([new RemoveSavedStatefulSet(holder, Set: null)]));
 
+    /// <summary>
+    /// Whether a shard's new StatefulSet still lacks annotations of the old one. A rule that removed others meanwhile
+    /// would have them restored, and the two could alternate forever.
+    /// </summary>
+    public static bool AwaitsAnnotations(ClusterView view, int shard) =>
+        SavedStatefulSet.Find(view.Observation, shard) is { } saved
+        && view.StatefulSet(shard) is { } live
+        && live.Metadata.Uid != saved.Set.Metadata.Uid
+        && FindMissingAnnotations(saved, live) is not [];
+
     /// <summary>Returns the next step or wait to recreate a StatefulSet from its saved copy; null when done.</summary>
     static RuleResult? Finish(ClusterView view, SavedStatefulSet saved)
     {

@@ -134,31 +134,40 @@ public sealed class TwoChangesTests
     {
         foreach (var seed in Enumerable.Range(FirstSeed + first, seeds))
         {
-            var random = new Random(seed);
-            var changes = Fields.OrderBy(_ => random.Next()).Take(2).Select(field => field[random.Next(2)]).ToList();
-            var (hasVolumes, replicas, resizesInPlace) = (random.Next(2) == 0, random.Next(1, 3), random.Next(2) == 0);
-            int? revertAfter = random.Next(3) == 0 ? null : random.Next(60);
-            TestContext.Current.TestOutputHelper!.WriteLine(
-                $"seed {seed}: {changes[0].Name} and {changes[1].Name}, reverted after {revertAfter} s; "
-                + $"volumes {hasVolumes}, {replicas} replicas, in place {resizesInPlace}");
-            var world = MixedVersionTests.Watched(
-                2, "redis:7.0", replicas, spec => WithMemory(hasVolumes ? ClusterCase.WithVolumes(spec) : spec, "512Mi"));
-            world.Kubernetes.Store.CanResize = resizesInPlace ? _ => true : null;
-            var before = world.Cluster.Spec;
-            var after = changes[1].Apply(changes[0].Apply(before));
-
-            world.Change(_ => after);
-            if (revertAfter is { } seconds)
-            {
-                world.Run(seconds);
-                world.Change(_ => before with { Storage = before.Storage ?? after.Storage });
-            }
-
-            FollowAdvice(world, after.Image);
-
-            world.AssertWhole(world.Cluster.Spec.Shards, world.Cluster.Spec.ReplicasPerShard);
-            AssertSpecIsInEffect(world);
+            ChangeTwoFields(seed);
         }
+    }
+
+    /// <summary>The StatefulSet of shard 0 is recreated just as its records of a scale-in are removed.</summary>
+    [Fact]
+    public void More_shards_and_larger_volumes_are_reverted_while_a_StatefulSet_is_recreated() => ChangeTwoFields(4744);
+
+    static void ChangeTwoFields(int seed)
+    {
+        var random = new Random(seed);
+        var changes = Fields.OrderBy(_ => random.Next()).Take(2).Select(field => field[random.Next(2)]).ToList();
+        var (hasVolumes, replicas, resizesInPlace) = (random.Next(2) == 0, random.Next(1, 3), random.Next(2) == 0);
+        int? revertAfter = random.Next(3) == 0 ? null : random.Next(60);
+        TestContext.Current.TestOutputHelper!.WriteLine(
+            $"seed {seed}: {changes[0].Name} and {changes[1].Name}, reverted after {revertAfter} s; "
+            + $"volumes {hasVolumes}, {replicas} replicas, in place {resizesInPlace}");
+        var world = MixedVersionTests.Watched(
+            2, "redis:7.0", replicas, spec => WithMemory(hasVolumes ? ClusterCase.WithVolumes(spec) : spec, "512Mi"));
+        world.Kubernetes.Store.CanResize = resizesInPlace ? _ => true : null;
+        var before = world.Cluster.Spec;
+        var after = changes[1].Apply(changes[0].Apply(before));
+
+        world.Change(_ => after);
+        if (revertAfter is { } seconds)
+        {
+            world.Run(seconds);
+            world.Change(_ => before with { Storage = before.Storage ?? after.Storage });
+        }
+
+        FollowAdvice(world, after.Image);
+
+        world.AssertWhole(world.Cluster.Spec.Shards, world.Cluster.Spec.ReplicasPerShard);
+        AssertSpecIsInEffect(world);
     }
 
     static void FollowAdvice(ClusterCase world, string newImage)
