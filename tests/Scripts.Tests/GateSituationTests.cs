@@ -147,6 +147,13 @@ public sealed class GateSituationTests
             case VolumeState.TooNew:
                 await File.WriteAllTextAsync(Find("*.base.rdb"), "REDIS0099");
                 break;
+            case VolumeState.TooNewBeforeJoining:
+                await ChangeVolumeAsync(pod, VolumeState.TooNew);
+                var own = File.ReadLines(Find("nodes.conf")).Single(line => line.Contains(" myself,")).Split(' ');
+                await File.WriteAllTextAsync(
+                    Find("nodes.conf"),
+                    $"{own[0]} {own[1]} myself,master - 0 0 0 connected\nvars currentEpoch 0 lastVoteEpoch 0\n");
+                break;
             case VolumeState.OfAnotherCluster:
                 await File.WriteAllTextAsync(Path.Combine(pod.Data, "cluster"), "another");
                 break;

@@ -53,7 +53,7 @@ prepare_dataset() {
     else
         touch "$data/memory-only" || true
     fi
-    ! is_too_new || leave_it_to_the_master "a newer server wrote $written" || true
+    ! is_too_new || leave_it_to_the_master "a newer server wrote $written" || set_aside_before_joining || true
 }
 
 # Makes an append-only file of the dump. A server with appendonly ignores dumps, and its next save would replace this
@@ -106,6 +106,13 @@ leave_it_to_the_master() {
         echo "gate: $1, and is kept as $written-set-aside-TIME, because the master ${host%%.*} has no keys"
         mv "$written" "$written-set-aside-$(date +%s)"
     fi
+}
+
+# An update can be reverted before its new pod has joined the shard. Such a node has no slots, not even open ones.
+set_aside_before_joining() {
+    grep -qs ' myself,master.* connected$' "$own_table" && find_master || return 1
+    echo "gate: a newer server wrote $written, which is kept as $written-set-aside-TIME; ${host%%.*} is the master"
+    mv "$written" "$written-set-aside-$(date +%s)"
 }
 
 # Sets $host to another pod of this shard whose server serves slots, and $has_keys to whether it has keys.

@@ -117,6 +117,12 @@ static class GateSituations
             ["replica: a newer server wrote the file, and the master is gone"] = (
                 Always with { IsReplica = true, Volume = VolumeState.TooNew, Sibling = Sibling.Gone },
                 new(null, null) { Failures = GateAnswer.MostStarts }),
+            ["not joined: a newer server wrote the file, and the master runs"] = (
+                Always with { IsReplica = true, Volume = VolumeState.TooNewBeforeJoining },
+                new(null, "redis.conf without keys")),
+            ["not joined: a newer server wrote the file, and the master is gone"] = (
+                Always with { IsReplica = true, Volume = VolumeState.TooNewBeforeJoining, Sibling = Sibling.Gone },
+                new(null, null) { Failures = GateAnswer.MostStarts }),
 
             ["service: a new node is at the master's address"] = (NewAtService, new(ForFollower, null)),
             ["service: the same after an upgrade"] = (NewAtService with { IsUpgraded = true }, new(ForFollower, null)),
@@ -248,6 +254,9 @@ enum VolumeState
     /// <summary>A full volume has left zeros between two commands.</summary>
     Hole,
     TooNew,
+
+    /// <summary>The newer server ended before it had met any other.</summary>
+    TooNewBeforeJoining,
     OfAnotherCluster,
 }
 

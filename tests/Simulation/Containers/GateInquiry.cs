@@ -99,9 +99,11 @@ sealed class GateInquiry
         Ask(host).Kind is AnswerKind.Nobody or AnswerKind.Silence && _reached.Contains(host);
 
     /// <summary>The siblings that say that they are masters with slots, if the table is a replica's.</summary>
-    public IEnumerable<ServerProcess> FindMasters(NodesFile? table) => table is not { IsMaster: false } ? []
-        : _siblings.Select(FindServer).OfType<ServerProcess>()
-            .Where(server => server.View is { IsMaster: true, IsLoading: false, Slots.IsEmpty: false });
+    public IEnumerable<ServerProcess> FindMasters(NodesFile? table) =>
+        table is { IsMaster: false } ? FindMasters() : [];
+
+    public IEnumerable<ServerProcess> FindMasters() => _siblings.Select(FindServer).OfType<ServerProcess>()
+        .Where(server => server.View is { IsMaster: true, IsLoading: false, Slots.IsEmpty: false });
 
     /// <summary>The node's master, if that serves at its known address and knows of no slots of the node.</summary>
     public ServerProcess? FindServingMaster(NodesFile table)

@@ -296,7 +296,8 @@ public sealed class StartGate
 
         // What a newer server wrote, the one that is started would not read; its master has it.
         if (AppendOnlyFile.Read(Data) is { } file && !StartFiles.ProfileOf(_start.Container.Image).Reads(file.Format)
-            && Masters.Any())
+            && NodesFile.Read(Data) is { Slots.IsEmpty: true } own && !own.Importing.Any()
+            && _inquiry.FindMasters().Any())
         {
             Data.Delete(AppendOnlyFile.Name);
         }

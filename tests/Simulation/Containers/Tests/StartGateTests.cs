@@ -152,6 +152,10 @@ public sealed class StartGateTests
             case VolumeState.TooNew:
                 file!.Rewrite(file.Keys, format: 99, world.Simulator.Now);
                 break;
+            case VolumeState.TooNewBeforeJoining:
+                ChangeVolume(world, volume, VolumeState.TooNew);
+                volume.TryWrite(NodesFile.Name, NodesFile.Read(volume)!.BeforeJoining());
+                break;
             case VolumeState.OfAnotherCluster:
                 volume.TryWrite(VolumeMarks.Cluster, "another");
                 break;

@@ -142,6 +142,9 @@ public sealed class TwoChangesTests
     [Fact]
     public void More_shards_and_larger_volumes_are_reverted_while_a_StatefulSet_is_recreated() => ChangeTwoFields(4744);
 
+    [Fact]
+    public void A_newer_image_is_reverted_before_its_first_pod_with_a_volume_has_joined() => ChangeTwoFields(4826);
+
     static void ChangeTwoFields(int seed)
     {
         var random = new Random(seed);
@@ -181,7 +184,8 @@ public sealed class TwoChangesTests
                 "DowngradeRefused" or "TargetTooOld" => spec with { Image = newImage },
                 "WouldLoseKeys" => spec with { ReplicasPerShard = 1 },
                 "NotStalled" => spec,
-                var other => throw new InvalidOperationException($"{other}: {world.Condition("Stalled").Message}"),
+                _ => throw new InvalidOperationException(
+                    $"{world.Condition("Stalled")}\n{string.Join('\n', world.Simulator.Trace.Lines.TakeLast(200))}"),
             });
             world.Pass();
         }

@@ -65,6 +65,14 @@ public sealed class NodesFile
         return new NodesFile([.. nodes], CurrentEpoch, LastVoteEpoch, _migrating.Clear(), _importing.Clear());
     }
 
+    /// <summary>The table that this server had before it met any other.</summary>
+    public NodesFile BeforeJoining() => new(
+        [Me with { Flags = NodeFlags.Myself | NodeFlags.Master, Master = null, ConfigEpoch = 0 }],
+        currentEpoch: 0,
+        lastVoteEpoch: 0,
+        _migrating,
+        _importing);
+
     /// <summary>The same table for a server that has raised its epoch.</summary>
     public NodesFile WithMyEpoch(long epoch) => new(
         [.. Nodes.Select(node => node == Me ? node with { ConfigEpoch = epoch } : node)],
