@@ -2,7 +2,6 @@ using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.Tests.Observed;
-using Slotwise.Redis;
 using Slotwise.Simulation.Reconciles;
 using Slotwise.Simulation.Redis.Cluster;
 using Slotwise.Simulation.Redis.Data;
