@@ -20,7 +20,10 @@ public static class RollBackUpdate
     public static RuleResult Plan(ClusterView view) =>
         view.Spec.Update.Paused || !view.Observation.WasFormed || InvalidSpec.Of(view).Count > 0
             ? RuleResult.Nothing
-            : RuleResult.Join(RolloutState.Of(view).Shards.Select(shard => Plan(view, shard)));
+            : RuleResult.Join(
+                from shard in RolloutState.Of(view).Shards
+                where !SavedStatefulSet.AwaitsAnnotations(view, shard.Shard)
+                select Plan(view, shard));
 
     static RuleResult Plan(ClusterView view, ShardRollout shard)
     {

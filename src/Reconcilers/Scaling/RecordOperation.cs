@@ -2,7 +2,6 @@ using Slotwise.Reconcilers.Balancing;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
-using Slotwise.Reconcilers.Volumes;
 
 namespace Slotwise.Reconcilers.Scaling;
 
@@ -30,7 +29,7 @@ public static class RecordOperation
             }
         }
 
-        if (view.StatefulSet(0) is not { } first || RecreateStatefulSets.AwaitsAnnotations(view, 0))
+        if (view.StatefulSet(0) is not { } first || SavedStatefulSet.AwaitsAnnotations(view, 0))
         {
             return RuleResult.Of(steps);
         }

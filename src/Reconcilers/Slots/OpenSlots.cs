@@ -125,7 +125,7 @@ public static class OpenSlots
     public static OpenedSlots OpenedBy(ClusterView view, Member source)
     {
         var opened = view.Cache.GetOrCompute($"opened slots {source.Shard}", source: "", () => new OpenedSlots());
-        if (source.Server.IsMaster)
+        if (source.Server.IsMaster && !SavedStatefulSet.AwaitsAnnotations(view, 0))
         {
             opened.RecallOnce(() => Departure.SlotsOf(view, departure => departure.IsFrom(source))
                 .Intersect(SlotSet.Of([.. source.Server.Myself.Migrating.Select(mark => mark.Slot)])));

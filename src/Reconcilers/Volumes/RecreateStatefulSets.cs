@@ -37,16 +37,6 @@ public static class RecreateStatefulSets
         select (saved is null ? null : Finish(view, saved))
             ?? RuleResult.Of([new RemoveSavedStatefulSet(holder, Set: null)]));
 
-    /// <summary>
-    /// Whether a shard's new StatefulSet still lacks annotations of the old one. A rule that removed others meanwhile
-    /// would have them restored, and the two could alternate forever.
-    /// </summary>
-    public static bool AwaitsAnnotations(ClusterView view, int shard) =>
-        SavedStatefulSet.Find(view.Observation, shard) is { } saved
-        && view.StatefulSet(shard) is { } live
-        && live.Metadata.Uid != saved.Set.Metadata.Uid
-        && FindMissingAnnotations(saved, live) is not [];
-
     /// <summary>Returns the next step or wait to recreate a StatefulSet from its saved copy; null when done.</summary>
     static RuleResult? Finish(ClusterView view, SavedStatefulSet saved)
     {
@@ -68,7 +58,7 @@ public static class RecreateStatefulSets
             case var live when live.Metadata.Uid == saved.Set.Metadata.Uid:
                 return RuleResult.Of([new RemoveSavedStatefulSet(saved.Holder, ObjectReference.Of(live))]);
 
-            case var live when FindMissingAnnotations(saved, live) is { Count: > 0 } annotations:
+            case var live when saved.FindMissingAnnotations(live) is { Count: > 0 } annotations:
                 var purpose = $"restore the annotations of StatefulSet {live.Metadata.Name}";
                 return wait with { Steps = [new ChangeStatefulSet(ObjectReference.Of(live), annotations, purpose)] };
 
@@ -76,13 +66,6 @@ public static class RecreateStatefulSets
                 return null;
         }
     }
-
-    static List<AnnotationChange> FindMissingAnnotations(SavedStatefulSet saved, V1StatefulSet live) =>
-    [
-        .. saved.KeptAnnotations.ExceptBy(
-            AnnotationChanges.CopyOf(live.Metadata).Select(annotation => annotation.Name),
-            annotation => annotation.Name),
-    ];
 }
 
 /// <summary>Removes the saved copy of a StatefulSet, unless another one has been saved meanwhile.</summary>

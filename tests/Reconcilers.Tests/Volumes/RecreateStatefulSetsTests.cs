@@ -1,6 +1,7 @@
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Reconcilers.Volumes;
@@ -79,6 +80,20 @@ public sealed class RecreateStatefulSetsTests
     [Theory]
     [MemberData(nameof(FinishingRows))]
     public void Finishes(string situation) => Finishing.Check(situation);
+
+    [Fact]
+    public void A_kill_during_a_move_stays_recorded_while_the_first_StatefulSet_cannot_show_that_move()
+    {
+        Assert.False(ForgetsKill(Saved.StatefulSet(0, _ => null)));
+        Assert.False(ForgetsKill(Saved.StatefulSet(0, IsNew).StatefulSet(0, HasNoNotes)));
+        Assert.True(ForgetsKill(Saved.StatefulSet(0, IsNew)));
+
+        static bool ForgetsKill(Given given)
+        {
+            var kill = new MoveKill(Given.Now, "orders-1-0", 2, 2, 0, "redis:7.0", HasRecovered: true);
+            return MoveKills.Record(given.Noted(1, MoveKill.Annotation.Name, $"{kill}").Build()).Steps.Count > 0;
+        }
+    }
 
     static string Recreates(int shard) => $"recreate StatefulSet orders-{shard}: volumes of 2Gi instead of 1Gi";
 

@@ -18,6 +18,7 @@ public static class MoveKills
     public static RuleResult Record(ClusterView view)
     {
         var isOver = SlotOperation.Annotation.Read(view.StatefulSet(0)) is null
+            && !SavedStatefulSet.AwaitsAnnotations(view, 0)
             && view.IsFormed
             && !view.Masters.Any(master => master.Server.IsMovingSlots);
         return RuleResult.Of(

@@ -41,6 +41,23 @@ public sealed record SavedStatefulSet(V1StatefulSet Set, IKubernetesObject Holde
         return All(observation).FirstOrDefault(saved => saved.Set.Metadata.Name == name);
     }
 
+    /// <summary>
+    /// Whether a shard's StatefulSet is being recreated, and does not have its annotations back yet. Until then, a
+    /// missing annotation means nothing. A rule must not remove one either, as removing and restoring could alternate
+    /// forever.
+    /// </summary>
+    public static bool AwaitsAnnotations(ClusterView view, int shard) =>
+        Find(view.Observation, shard) is { } saved
+        && (view.StatefulSet(shard) is not { } live
+            || (live.Metadata.Uid != saved.Set.Metadata.Uid && saved.FindMissingAnnotations(live) is not []));
+
+    public List<AnnotationChange> FindMissingAnnotations(V1StatefulSet live) =>
+    [
+        .. KeptAnnotations.ExceptBy(
+            AnnotationChanges.CopyOf(live.Metadata).Select(annotation => annotation.Name),
+            annotation => annotation.Name),
+    ];
+
     /// <summary>Returns the StatefulSets saved for this cluster, not for an earlier one of the same name.</summary>
     public static IEnumerable<SavedStatefulSet> All(ClusterObservation observation) =>
         from holder in HoldersIn(observation)
