@@ -100,6 +100,11 @@ public sealed class StartGate
         _appendsOnly && Data.Read(VolumeMarks.Unread) is not null && AppendOnlyFile.Read(Data) is { } file
         && (file.HasDamagedEnd || (file.HasHole && KnowsHoles));
 
+    /// <summary>Whether the node has no slots, not even open ones. Earlier releases' scripts do not ask.</summary>
+    bool HasNotJoined =>
+        NodesFile.Read(Data) is { Slots.IsEmpty: true } table && !table.Importing.Concat(table.Migrating).Any()
+        && StartFiles.ReadScript(_start, "dataset.sh")?.Contains("before_joining", StringComparison.Ordinal) == true;
+
     /// <summary>The scripts of earlier releases do not.</summary>
     bool KnowsHoles =>
         StartFiles.ReadScript(_start, "dataset.sh")?.Contains("is_hole", StringComparison.Ordinal) == true;
@@ -296,8 +301,7 @@ public sealed class StartGate
 
         // What a newer server wrote, the one that is started would not read; its master has it.
         if (AppendOnlyFile.Read(Data) is { } file && !StartFiles.ProfileOf(_start.Container.Image).Reads(file.Format)
-            && NodesFile.Read(Data) is { Slots.IsEmpty: true } own && !own.Importing.Any()
-            && _inquiry.FindMasters().Any())
+            && (Masters.Any() || (HasNotJoined && _inquiry.FindMasters().Any())))
         {
             Data.Delete(AppendOnlyFile.Name);
         }
