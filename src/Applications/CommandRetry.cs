@@ -9,8 +9,8 @@ namespace Slotwise.Applications;
 /// </summary>
 static class CommandRetry
 {
-    const double FirstDelayMilliseconds = 5;
-    const double LongestDelayMilliseconds = 100;
+    static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(5);
+    static readonly TimeSpan LongestDelay = TimeSpan.FromMilliseconds(100);
 
     static readonly ResiliencePipeline<Result> Pipeline = new ResiliencePipelineBuilder<Result>()
         .AddRetry(new RetryStrategyOptions<Result>
@@ -43,8 +43,7 @@ static class CommandRetry
         return last.Attempt;
     }
 
-    static TimeSpan Delay(int retries) =>
-        TimeSpan.FromMilliseconds(Math.Min(FirstDelayMilliseconds * Math.Pow(2, retries), LongestDelayMilliseconds));
+    static TimeSpan Delay(int retries) => Backoff.Delay(FirstDelay, LongestDelay, retries);
 
     sealed record Result(Attempt Attempt, bool MayRepeat, TimeSpan TimeLeft);
 }

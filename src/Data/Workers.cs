@@ -1,4 +1,3 @@
-using System.Runtime.ExceptionServices;
 using Polly;
 using Polly.Retry;
 
@@ -16,31 +15,13 @@ static class Workers
     public static async Task<TResult[]> RunAsync<T, TResult>(
         IReadOnlyList<T> items, int parallelism, Func<T, CancellationToken, TResult> work, CancellationToken token)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
         var results = new TResult[items.Count];
-        var taken = -1;
-        ExceptionDispatchInfo? failure = null;
-        await Task.WhenAll(Enumerable.Range(0, Math.Min(parallelism, items.Count)).Select(_ => Start(Work)));
-        token.ThrowIfCancellationRequested();
-        failure?.Throw();
+        await Parallel.ForAsync(
+            0,
+            items.Count,
+            new ParallelOptions { MaxDegreeOfParallelism = Math.Max(parallelism, 1), CancellationToken = token },
+            (index, stop) => new(Start(() => results[index] = work(items[index], stop))));
         return results;
-
-        void Work()
-        {
-            try
-            {
-                for (int next; !stop.IsCancellationRequested
-                    && (next = Interlocked.Increment(ref taken)) < items.Count;)
-                {
-                    results[next] = work(items[next], stop.Token);
-                }
-            }
-            catch (Exception error)
-            {
-                Interlocked.CompareExchange(ref failure, ExceptionDispatchInfo.Capture(error), null);
-                stop.Cancel();
-            }
-        }
     }
 
     public static Task Start(Action work) =>

@@ -2,14 +2,12 @@ using Microsoft.Extensions.Logging;
 using Slotwise.Kubernetes.Controllers;
 using Slotwise.Kubernetes.Events;
 using Slotwise.Reconcilers.Autoscaling;
-using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Provisioning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Telemetry;
-using Slotwise.Reconcilers.WriteAccess;
 
 namespace Slotwise.Reconcilers;
 
@@ -41,21 +39,6 @@ public sealed partial class RedisClusterController(
         Debounce = TimeSpan.FromMilliseconds(50),
     };
 
-    /// <summary>The requeue delay after changing servers. It is short, as the next step needs the result.</summary>
-    static readonly TimeSpan AfterChange = TimeSpan.FromMilliseconds(10);
-
-    /// <summary>
-    /// The requeue delay after only writing Kubernetes objects, where a watch event normally triggers the next
-    /// reconcile. With a stale cache, a shorter delay would repeat the write 100 times a second to a slow API server.
-    /// </summary>
-    static readonly TimeSpan AfterWrite = TimeSpan.FromSeconds(1);
-
-    /// <summary>The requeue delay after a failed step: prompt for users, but easy on a struggling server.</summary>
-    static readonly TimeSpan AfterFailure = TimeSpan.FromSeconds(1);
-
-    /// <summary>The requeue delay for a settled cluster, as changes in Redis raise no Kubernetes event.</summary>
-    static readonly TimeSpan Settled = TimeSpan.FromSeconds(60);
-
     readonly Func<ClusterView, Plan> _plan = plan ?? Rules.Plan;
     readonly StatusThrottle _statusThrottle = new(time);
     readonly RefusedSteps _refusals = new(time);
@@ -85,7 +68,7 @@ public sealed partial class RedisClusterController(
             Metrics?.Forget(key);
             Watchers.Forget(key);
             return new ReconcileResult(
-                await _notifier.NotifyClusterAsync(key, cancellationToken) ? AfterFailure : null);
+                await _notifier.NotifyClusterAsync(key, cancellationToken) ? Requeue.AfterFailure : null);
         }
 
         using var telemetry = new ReconcileTelemetry(key, time);
@@ -116,17 +99,8 @@ public sealed partial class RedisClusterController(
         var reportAgain = await ReportAsync(view, plan, status, cancellationToken);
         telemetry.SetOutcome(plan, results);
         Watchers.AfterReconcile(view);
-        var delay = notifiesAgain ? AfterFailure : FindRequeueDelay(key, plan, [.. refused, .. outcomes]);
-        delay = UsageTracker.FindInterval(view) is { } interval && interval < delay ? interval : delay;
-        delay = WorkerSecretSync.FindInterval(view) is { } forWorkers && forWorkers < delay ? forWorkers : delay;
-        delay = FencedCondition.FindInterval(view) is { } forFence && forFence < delay ? forFence : delay;
-        delay = ArchiveStatus.FindInterval(view) is { } forArchive && forArchive < delay ? forArchive : delay;
-        if (WriteState.Of(view).Current.Stage is FollowStage.Following or FollowStage.Cleaning)
-        {
-            delay = delay < ReportFollower.PollInterval ? delay : ReportFollower.PollInterval;
-        }
-
-        return new ReconcileResult(reportAgain > TimeSpan.Zero && reportAgain < delay ? reportAgain : delay);
+        var notifyAgain = notifiesAgain ? Requeue.AfterFailure : TimeSpan.Zero;
+        return new ReconcileResult(Requeue.After(key, plan, [.. refused, .. outcomes], notifyAgain, reportAgain));
     }
 
     /// <summary>
@@ -140,27 +114,6 @@ public sealed partial class RedisClusterController(
     {
         using var span = ReconcileTelemetry.StartObserving();
         return Watchers.AddFindings(await observer.ObserveAsync(cluster, cancellationToken));
-    }
-
-    static TimeSpan FindRequeueDelay(
-        NamespacedName key,
-        Plan plan,
-        IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes)
-    {
-        if (plan.IsSettled)
-        {
-            // Add jitter by key, or a thousand clusters that were listed together would always reconcile together.
-            return Settled + (Settled / 10 * (ClusterPorts.Bus(key) % 100 / 100.0));
-        }
-
-        var waits = plan.Waits.Select(wait => wait.RequeueAfter);
-        var steps = outcomes.Select(outcome => outcome.Outcome.Result switch
-        {
-            StepResult.Done => outcome.Step.Servers.Count > 0 ? AfterChange : AfterWrite,
-            StepResult.Refused => outcome.Outcome.RetryAfter ?? Settled,
-            _ => AfterFailure,
-        });
-        return waits.Concat(steps).Append(Settled).Min();
     }
 
     /// <summary>
@@ -254,7 +207,7 @@ public sealed partial class RedisClusterController(
             var message = $"could not write the status: {e.Message}";
             LogDetail(e.Message);
             events.Record(cluster, EventType.Warning, "StatusNotWritten", "Report", message);
-            return e.IsInvalid || e.IsForbidden ? Settled : AfterFailure;
+            return e.IsInvalid || e.IsForbidden ? Requeue.Settled : Requeue.AfterFailure;
         }
 
         _statusThrottle.Record(cluster, status);

@@ -18,6 +18,8 @@ using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Status;
+using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Users;
 using Slotwise.Reconcilers.Volumes;
 
@@ -289,8 +291,21 @@ public static class Rules
         (view, _) => EnsureArchiver.Plan(view),
     ];
 
+    /// <summary>The features that poll what raises no watch event. Each returns how often, if at all.</summary>
+    static readonly Func<ClusterView, TimeSpan?>[] Polling =
+    [
+        UsageTracker.FindInterval,
+        WorkerSecretSync.FindInterval,
+        FencedCondition.FindInterval,
+        ArchiveStatus.FindInterval,
+        ReportFollower.FindInterval,
+    ];
+
     /// <summary>Plans one reconcile. It is pure and never throws: the same view always gives the same plan.</summary>
-    public static Plan Plan(ClusterView view)
+    public static Plan Plan(ClusterView view) =>
+        RunAll(view) with { Polls = [.. Polling.Select(find => find(view)).OfType<TimeSpan>()] };
+
+    static Plan RunAll(ClusterView view)
     {
         if (view.Spec.Paused)
         {

@@ -39,7 +39,8 @@ sealed class FileOpener(IStore store, EncryptionKey? key, CancellationToken toke
             plain.CopyTo(new SinkStream(bytes => text.Write(text.Length < MaxTextBytes
                 ? bytes
                 : throw TransferException.Damaged($"has over {ByteText.Of(MaxTextBytes)}"))));
-            return parse(Encoding.UTF8.GetString(text.Written()).TrimStart('\ufeff'));
+            text.Position = 0;
+            return parse(new StreamReader(text).ReadToEnd());
         },
         null,
         token);

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Microsoft.Win32.SafeHandles;
 
 namespace Slotwise.Data.Replays;
 
@@ -27,36 +28,31 @@ public sealed class ProcessHost(string program) : FolderHost
 
     public override int Run(CancellationToken token)
     {
-        using var log = File.Create(Path.Combine(Folder, IReplayHost.Log));
-        using var server = Start();
-        try
-        {
-            using var killOnCancel = token.Register(() => server.Kill(entireProcessTree: true));
-            var errors = server.StandardError.ReadToEndAsync(token);
-            server.StandardOutput.BaseStream.CopyTo(log);
-            log.Write(Encoding.UTF8.GetBytes(errors.Await()));
-            server.WaitForExit();
-            token.ThrowIfCancellationRequested();
-            return server.ExitCode;
-        }
-        finally
-        {
-            server.Kill();
-            server.WaitForExit();
-        }
+        using var log = File.OpenHandle(Path.Combine(Folder, IReplayHost.Log), FileMode.Create, FileAccess.Write);
+        using var server = Start(log);
+        using var killOnCancel = token.Register(() => server.Kill(entireProcessTree: true));
+        server.WaitForExit();
+        token.ThrowIfCancellationRequested();
+        return server.ExitCode;
     }
 
     protected override DirectoryInfo CreateFolder() => Directory.CreateTempSubdirectory("slotwise-replay-");
 
-    Process Start()
+    Process Start(SafeFileHandle log)
     {
+        using var nothing = File.OpenNullHandle();
         var start = new ProcessStartInfo(program, [IReplayHost.Settings])
         {
             WorkingDirectory = Folder,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
+            StandardInputHandle = nothing,
+            StandardOutputHandle = log,
+            StandardErrorHandle = log,
         };
+        if (OperatingSystem.IsLinux())
+        {
+            start.KillOnParentExit = true;
+        }
+
         foreach (var name in start.Environment.Keys.Except(PassedVariables).ToList())
         {
             start.Environment.Remove(name);

@@ -47,7 +47,7 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
     static readonly TimeSpan ShortestHealthyWatch = TimeSpan.FromSeconds(1);
 
     readonly ObjectStore<T> _store = new(options.OwnerOf);
-    readonly Backoff _backoff = new(time, random);
+    readonly WatchBackoff _backoff = new(time, random);
     readonly List<Action<T?, T?>> _handlers = [];
     readonly Signal _synced = new();
     string _resourceVersion = "";

@@ -44,9 +44,9 @@ static class EnvironmentProxy
     static bool IsExcepted(Uri server, string entry)
     {
         var address = IPAddress.TryParse(server.IdnHost, out var parsed) ? parsed : null;
-        if (entry.Split('/') is [var network, var length] && IPAddress.TryParse(network, out var start) && byte.TryParse(length, out var bits))
+        if (IPNetwork.TryParse(entry, out var range))
         {
-            return address is not null && IsInRange(address, start, bits);
+            return address is not null && range.Contains(address);
         }
 
         var colon = entry.LastIndexOf(':');
@@ -73,11 +73,5 @@ static class EnvironmentProxy
             ['.', ..] => server.IdnHost.EndsWith(domain, StringComparison.OrdinalIgnoreCase),
             _ => server.IdnHost.Equals(domain, StringComparison.OrdinalIgnoreCase) || server.IdnHost.EndsWith("." + domain, StringComparison.OrdinalIgnoreCase),
         };
-    }
-
-    static bool IsInRange(IPAddress address, IPAddress start, int bits)
-    {
-        var (a, b) = (address.GetAddressBytes(), start.GetAddressBytes());
-        return a.Length == b.Length && bits <= a.Length * 8 && Enumerable.Range(0, bits).All(i => ((a[i / 8] ^ b[i / 8]) & (0x80 >> (i % 8))) == 0);
     }
 }

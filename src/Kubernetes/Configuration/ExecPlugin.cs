@@ -44,40 +44,51 @@ sealed record ExecPlugin
     /// <summary>Runs the plugin. A credential without an expiry is valid until the server rejects it.</summary>
     public async Task<(Credential Credential, DateTimeOffset? Expires)> RunAsync(TimeProvider time)
     {
-        using var timeout = new CancellationTokenSource(Terminal.IsAttended ? Timeout.InfiniteTimeSpan : UnattendedTimeout, time);
         using var process = Start();
+        var (output, errors) = await (Terminal.IsAttended ? AttendAsync(process, time) : CaptureAsync(process, time));
+        return process.ExitCode == 0
+            ? Parse(output)
+            : throw Failed($"exit code {process.ExitCode}{(errors is null ? "" : $": {FirstLine(errors)}")}");
+    }
+
+    /// <summary>Waits for a plugin whose errors go to the terminal, for as long as the user does.</summary>
+    async Task<(string Output, string? Errors)> AttendAsync(Process process, TimeProvider time)
+    {
+        var output = process.StandardOutput.ReadToEndAsync();
+        var exited = Task.WhenAll(output, process.WaitForExitAsync());
+        if (await Task.WhenAny(exited, Task.Delay(ReminderDelay, time)) != exited)
+        {
+            await Terminal.Messages.WriteLineAsync(
+                $"Waiting for the login of \"{Command}\" ({Field}). Ctrl-C cancels.");
+        }
+
+        await exited;
+        return (await output, null);
+    }
+
+    async Task<(string Output, string? Errors)> CaptureAsync(Process process, TimeProvider time)
+    {
+        using var timeout = new CancellationTokenSource(UnattendedTimeout, time);
         try
         {
-            if (!IsInteractive)
-            {
-                process.StandardInput.Close();
-            }
-
-            var output = process.StandardOutput.ReadToEndAsync(timeout.Token);
-            var errors = Terminal.IsAttended ? Task.FromResult("") : process.StandardError.ReadToEndAsync(timeout.Token);
-            var exited = Task.WhenAll(output, errors, process.WaitForExitAsync(timeout.Token));
-            if (Terminal.IsAttended
-                && await Task.WhenAny(exited, Task.Delay(ReminderDelay, time, timeout.Token)) != exited)
-            {
-                await Terminal.Messages.WriteLineAsync(
-                    $"Waiting for the login of \"{Command}\" ({Field}). Ctrl-C cancels.");
-            }
-
-            await exited;
-            return process.ExitCode == 0 ? Parse(await output) : throw Failed($"exit code {process.ExitCode}{(Terminal.IsAttended ? "" : $": {FirstLine(await errors)}")}");
+            var text = await process.ReadAllTextAsync(timeout.Token);
+            await process.WaitForExitAsync(timeout.Token);
+            return text;
         }
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
-            throw Failed($"no answer within {UnattendedTimeout.TotalSeconds:0} s; if it waits for a person, log in at a terminal");
+            throw Failed($"no answer within {UnattendedTimeout.TotalSeconds:0} s; "
+                + "if it waits for a person, log in at a terminal");
         }
     }
 
     Process Start()
     {
+        using var input = IsInteractive ? null : File.OpenNullHandle();
         var start = new ProcessStartInfo(FindProgram(), Arguments)
         {
-            RedirectStandardInput = !IsInteractive,
+            StandardInputHandle = input,
             RedirectStandardOutput = true,
             RedirectStandardError = !Terminal.IsAttended,
         };

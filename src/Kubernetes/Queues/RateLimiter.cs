@@ -25,8 +25,7 @@ sealed class RateLimiter<TKey>(TimeProvider time)
     {
         var failures = _failures.GetValueOrDefault(key);
         _failures[key] = failures + 1;
-        var own = InitialDelay * Math.Pow(2, Math.Min(failures, 20)); // 2^20 is far beyond the maximum delay.
-        own = own < MaxDelay ? own : MaxDelay;
+        var own = Backoff.Delay(InitialDelay, MaxDelay, failures);
         var shared = TakeToken();
         return own > shared ? own : shared;
     }

@@ -16,8 +16,6 @@ public sealed record FailedUpdate(string Stamp, long Generation, int Attempts, D
 
     const string Permanent = "permanent";
 
-    const int BackoffFactor = 4;
-
     static readonly TimeSpan FirstRetryDelay = TimeSpan.FromMinutes(5);
     static readonly TimeSpan MaxRetryDelay = TimeSpan.FromDays(1);
 
@@ -25,8 +23,8 @@ public sealed record FailedUpdate(string Stamp, long Generation, int Attempts, D
     /// Returns the delay before a failed rolling update is retried. It grows with the attempts, as each retry costs the
     /// shard a replica and a full sync.
     /// </summary>
-    public static TimeSpan DelayAfter(int attempts) => TimeSpan.FromSeconds(
-        Math.Min(FirstRetryDelay.TotalSeconds * Math.Pow(BackoffFactor, attempts - 1), MaxRetryDelay.TotalSeconds));
+    public static TimeSpan DelayAfter(int attempts) =>
+        Backoff.Delay(FirstRetryDelay, MaxRetryDelay, attempts - 1, factor: 4);
 
     /// <summary>Whether failed rolling updates retry automatically. Without replicas, a retry is an outage.</summary>
     public static bool IsRetriedAutomatically(ClusterView view) => view.Spec.ReplicasPerShard > 0;

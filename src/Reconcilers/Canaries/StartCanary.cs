@@ -43,11 +43,10 @@ public sealed record StartCanary(RecordCanaries Record, MemberReference Server, 
             return notRecorded;
         }
 
-        var (replies, objection) =
-            await context.ExecuteAsync(Server.Server, CheckRole, [ServerInfo], cancellationToken);
-        if (replies is null || ServerInfo.Read(replies[0]).RunId != Test.Run!.RunId)
+        var answer = await context.ExecuteAsync(Server.Server, CheckRole, [ServerInfo], cancellationToken);
+        if (answer.Replies is not { } replies || ServerInfo.Read(replies[0]).RunId != Test.Run!.RunId)
         {
-            var why = replies is null ? objection : $"{Server} has restarted";
+            var why = answer is string objection ? objection : $"{Server} has restarted";
             await AbortAsync(failure: null, context, cancellationToken);
             return StepOutcome.Skipped(why);
         }

@@ -191,10 +191,10 @@ public sealed record ConfigureServers(
                 return $"{server} does not take {Format(changes)}, which another server took: {refusal}";
             }
 
-            var (replies, objection) = await context.ExecuteAsync(server, _ => null, [Get(changes)], cancellationToken);
-            if (replies is null)
+            var answer = await context.ExecuteAsync(server, _ => null, [Get(changes)], cancellationToken);
+            if (answer.Replies is not { } replies)
             {
-                return objection;
+                return answer.Reason;
             }
 
             var readings = Get(changes).Read(replies[0]);
@@ -227,8 +227,8 @@ public sealed record ConfigureServers(
     {
         var values = changes.Select(change => KeyValuePair.Create(change.Name, change.Value));
         var set = ServerCommands.ConfigSet(values);
-        var (replies, objection) = await context.ExecuteAsync(server, _ => null, [set], cancellationToken);
-        return replies is null ? objection : replies[0].IsError ? replies[0].ErrorText : null;
+        var answer = await context.ExecuteAsync(server, _ => null, [set], cancellationToken);
+        return answer.Replies is not [var reply] ? answer.Reason : reply.IsError ? reply.ErrorText : null;
     }
 
     async Task<IReadOnlyDictionary<string, string>?> ReadAsync(
@@ -236,8 +236,8 @@ public sealed record ConfigureServers(
         ServerReference server,
         CancellationToken cancellationToken)
     {
-        var (replies, _) = await context.ExecuteAsync(server, _ => null, [Get(Changes)], cancellationToken);
-        return replies is null ? null : Get(Changes).Read(replies[0]);
+        var answer = await context.ExecuteAsync(server, _ => null, [Get(Changes)], cancellationToken);
+        return answer.Replies is [var reply] ? Get(Changes).Read(reply) : null;
     }
 
     /// <summary>

@@ -43,17 +43,22 @@ public sealed record GivenCertificate(ServerCertificate? Certificate, Refusal? P
             return new(null, tls?.SecretName is null ? null : Refuse(field, name, Missing));
         }
 
-        var (read, problem) = view.Cache.GetOrCompute(
+        var reading = view.Cache.GetOrCompute(
             nameof(ServerCertificate),
             (VersionOf(secret), VersionOf(rootsSecret)),
             () => Read(view, secret, rootsSecret));
-        problem ??= read!.Until <= seen.At
-                ? $"it expired on {read.Until:yyyy-MM-dd HH:mm} UTC, by its own date or an issuer's: renew it"
-            : read.From > seen.At ? $"it is valid only from {read.From:yyyy-MM-dd HH:mm} UTC on"
-            : null;
+        var problem = reading switch
+        {
+            string flaw => flaw,
+            ServerCertificate expired when expired.Until <= seen.At =>
+                $"it expired on {expired.Until:yyyy-MM-dd HH:mm} UTC, by its own date or an issuer's: renew it",
+            ServerCertificate early when early.From > seen.At =>
+                $"it is valid only from {early.From:yyyy-MM-dd HH:mm} UTC on",
+            _ => null,
+        };
         return problem is not null && isGenerated && GenerateCertificate.IsDue(view)
             ? new(null, null)
-            : new(read, problem is null ? null : Refuse(field, name, problem));
+            : new(reading.Value as ServerCertificate, problem is null ? null : Refuse(field, name, problem));
     }
 
     static (string?, string?) VersionOf(V1Secret? secret) => (secret?.Metadata.Uid, secret?.Metadata.ResourceVersion);
@@ -61,7 +66,7 @@ public sealed record GivenCertificate(ServerCertificate? Certificate, Refusal? P
     static Refusal Refuse(string field, string secret, string problem) => new(
         "BadCertificate", $"spec.{field}: Secret {secret}: {problem}; until then servers get no other certificate");
 
-    static (ServerCertificate? Certificate, string? Problem) Read(ClusterView view, V1Secret secret, V1Secret? roots)
+    static Reading Read(ClusterView view, V1Secret secret, V1Secret? roots)
     {
         var (key, tls) = (view.Observation.Key, view.Spec.Tls ?? new());
         var pods = from shard in Enumerable.Range(0, view.Spec.Shards)
@@ -70,6 +75,10 @@ public sealed record GivenCertificate(ServerCertificate? Certificate, Refusal? P
         var service = $"{ClusterNames.ClientService(key.Name)}.{key.Namespace}.svc";
         var moreRoots = tls.CaSecret is null ? null : Credentials.Read(roots, tls.CaSecret.Key);
         var asksClients = tls.ClientCertificates != ClientCertificates.None;
-        return (ServerCertificate.Read(secret, [.. pods, service], out var problem, moreRoots, asksClients), problem);
+        var read = ServerCertificate.Read(secret, [.. pods, service], out var problem, moreRoots, asksClients);
+        return problem ?? new Reading(read!);
     }
+
+    /// <summary>A certificate, or why it could never be used.</summary>
+    union Reading(ServerCertificate, string);
 }

@@ -79,14 +79,16 @@ public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, LinkEnc
     {
         try
         {
-            var (replies, reason) = await context.ExecuteAsync(server, _ => null, [GetProtection], cancellationToken);
-            if (replies is not null && GetProtection.Read(replies[0]).Values.Contains("yes", StringComparer.Ordinal))
+            var answer = await context.ExecuteAsync(server, _ => null, [GetProtection], cancellationToken);
+            if (answer.Replies is [var protection] && GetProtection.Read(protection).Values.Contains("yes"))
             {
                 var set = ServerCommands.ConfigSet(BusProtection.Directive, BusProtection.Off);
-                (replies, reason) = await context.ExecuteAsync(server, _ => null, [set], cancellationToken);
+                answer = await context.ExecuteAsync(server, _ => null, [set], cancellationToken);
             }
 
-            return replies is null ? reason : replies[0].IsError ? $"{server} says {replies[0].ErrorText}" : null;
+            return answer.Replies is not [var reply] ? answer.Reason
+                : reply.IsError ? $"{server} says {reply.ErrorText}"
+                : null;
         }
         catch (RedisException e)
         {
@@ -113,9 +115,9 @@ public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, LinkEnc
         {
             try
             {
-                var (replies, reason) = await context.ExecuteAsync(server, _ => null, [set], cancellationToken);
-                return replies is null ? new Problem(server, reason, IsRefusal: false)
-                    : replies[0].IsError ? new Problem(server, replies[0].ErrorText, IsRefusal: true)
+                var answer = await context.ExecuteAsync(server, _ => null, [set], cancellationToken);
+                return answer.Replies is not [var reply] ? new Problem(server, answer.Reason, IsRefusal: false)
+                    : reply.IsError ? new Problem(server, reply.ErrorText, IsRefusal: true)
                     : null;
             }
             catch (RedisException e)

@@ -54,10 +54,10 @@ public sealed record FailoverHistory(IReadOnlyList<FailoverEntry> Entries)
         StepContext context,
         CancellationToken cancellationToken)
     {
-        var (replies, reason) = await context.ExecuteAsync(candidate, _ => null, [ServerInfo], cancellationToken);
-        if (replies is null)
+        var answer = await context.ExecuteAsync(candidate, _ => null, [ServerInfo], cancellationToken);
+        if (answer.Replies is not { } replies)
         {
-            return StepOutcome.Skipped(reason);
+            return StepOutcome.Skipped(answer.Reason);
         }
 
         var requested = Entries[^1] with { CandidateClock = ServerInfo.Read(replies[0]).ClockMilliseconds };

@@ -104,18 +104,18 @@ public sealed record Handover(ElectionLinks Election, long Applied, ObjectRefere
 
     async Task<string?> FindObstacleAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (written, masterReason) = await context.ExecuteAsync(
+        var ofMaster = await context.ExecuteAsync(
             Master.Server, FindObstacleAtMaster, [Replication], cancellationToken);
-        if (written is null)
+        if (ofMaster.Replies is not { } written)
         {
-            return masterReason;
+            return ofMaster.Reason;
         }
 
-        var (applied, candidateReason) = await context.ExecuteAsync(
+        var ofCandidate = await context.ExecuteAsync(
             Candidate.Server, FindObstacleAtCandidate, [Replication], cancellationToken);
-        if (applied is null)
+        if (ofCandidate.Replies is not { } applied)
         {
-            return candidateReason;
+            return ofCandidate.Reason;
         }
 
         return IsStalled(Replication.Read(written[0]).MasterOffset, Replication.Read(applied[0]).ReplicaOffset)

@@ -189,10 +189,9 @@ public sealed record PromoteReplica(
     {
         if (RestartedEmpty is not null)
         {
-            var (replies, reason) =
-                await context.ExecuteAsync(RestartedEmpty.Server, _ => null, [Keys], cancellationToken);
-            return replies is null ? reason
-                : Keys.Read(replies[0]).KeysByDatabase.Count > 0 ? $"{MasterName} has keys again"
+            var answer = await context.ExecuteAsync(RestartedEmpty.Server, _ => null, [Keys], cancellationToken);
+            return answer.Replies is not [var keys] ? answer.Reason
+                : Keys.Read(keys).KeysByDatabase.Count > 0 ? $"{MasterName} has keys again"
                 : null;
         }
 

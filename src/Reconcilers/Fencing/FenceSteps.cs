@@ -43,8 +43,7 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
     public async Task<StepOutcome> LiftAsync(ProbeSample master, PartitionRisk others, TimeSpan? cutFor)
     {
         var live = await ReadSetAsync();
-        var (allowed, reason) = await SendAsync(master.Server, Fence.MinReplicas, ServerCommands.Ping, FindObstacle);
-        if (allowed is null)
+        if (await SendAsync(master.Server, Fence.MinReplicas, ServerCommands.Ping, FindObstacle) is string reason)
         {
             return StepOutcome.Skipped($"{master} stays fenced: {reason}");
         }
@@ -76,13 +75,13 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
     public async Task<StepOutcome> RecordAsync(ProbeSample master, FenceAnnotation? annotation)
     {
         var live = await ReadSetAsync();
-        var (same, reason) = await SendAsync(master.Server, master.MinReplicas, ServerCommands.Ping, (_, info, _) =>
+        var answer = await SendAsync(master.Server, master.MinReplicas, ServerCommands.Ping, (_, info, _) =>
             info.IsMaster
             && info.ReplicationId == master.Info.ReplicationId
             && info.ConnectedReplicas == master.Info.ConnectedReplicas
                 ? null
                 : $"{master} has another role or other replicas by now");
-        return same is null ? StepOutcome.Skipped(reason)
+        return answer is string reason ? StepOutcome.Skipped(reason)
             : live is null ? StepOutcome.Skipped($"StatefulSet {set.Name} is gone")
             : await WriteAsync(live, annotation);
     }
@@ -126,8 +125,8 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
     /// Sends the command only if the server's min-replicas-to-write has the expected value. A switchover to a standby
     /// cluster sets that directive too, and must not be undone.
     /// </summary>
-    Task<(IReadOnlyList<RespValue>? Replies, string Reason)> SendAsync(
-        ServerReference server, int? expected, RedisCommand command, Check check) => context.ExecuteAsync(
+    Task<Answer> SendAsync(ServerReference server, int? expected, RedisCommand command, Check check) =>
+        context.ExecuteAsync(
             server,
             Queries,
             (nodes, answers) => ReadOnlyMarker.Read(ServerProbe.Config.Read(answers[1])) == expected

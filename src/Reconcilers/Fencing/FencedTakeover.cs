@@ -152,15 +152,15 @@ sealed class FencedTakeover(
     {
         foreach (var replica in replicas)
         {
-            var (replies, reason) = await steps.Context.ExecuteAsync(
+            var answer = await steps.Context.ExecuteAsync(
                 replica.Server,
                 [ServerProbe.Info, ServerProbe.Role],
                 (nodes, answers) => FindChange(replica, nodes, answers[0]) ?? check(nodes, answers),
                 [command],
                 cancellationToken);
-            if (replies is not [{ IsError: false }])
+            if (answer.Replies is not [{ IsError: false }])
             {
-                return replies is null ? reason : $"{replica} answers {replies[0].ErrorText}";
+                return answer.Replies is [var error] ? $"{replica} answers {error.ErrorText}" : answer.Reason;
             }
         }
 

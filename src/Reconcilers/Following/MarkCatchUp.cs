@@ -66,7 +66,7 @@ public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemo
 
         return StepOutcome.Of(answer, $"{Master} refuses the mark of a restore", new(StepResult.Done, Description));
 
-        Task<(IReadOnlyList<RespValue>? Replies, string Reason)> SendAsync(RedisCommand[] commands)
+        Task<Answer> SendAsync(RedisCommand[] commands)
         {
             RedisCommand[] allowed =
                 [TemporaryPermissions.Grant("+function|load"), .. commands, TemporaryPermissions.Revoke];

@@ -13,7 +13,7 @@ public sealed record StandbyStatus(string Reason, string Message, bool KeepsUp =
 public static class ReportFollower
 {
     /// <summary>How often the follower pod is asked for its progress, which no Kubernetes watch delivers.</summary>
-    public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// The lag behind its source above which a standby is reported as lagging. A smaller lag is reported without
@@ -22,6 +22,9 @@ public static class ReportFollower
     static readonly TimeSpan LagThreshold = TimeSpan.FromSeconds(3);
     static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    public static TimeSpan? FindInterval(ClusterView view) =>
+        WriteState.Of(view).Current.Stage is FollowStage.Following or FollowStage.Cleaning ? PollInterval : null;
 
     public static RuleResult Plan(ClusterView view)
     {

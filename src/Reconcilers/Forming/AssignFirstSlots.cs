@@ -209,10 +209,10 @@ public sealed record AssignSlots(ServerReference Master, SlotSet Slots, long? Ep
             commands.Add(ClusterCommands.SetConfigEpoch(epoch));
         }
 
-        var (replies, reason) = await context.ExecuteAsync(Master, CheckPrecondition, commands, cancellationToken);
-        if (replies is null)
+        var answer = await context.ExecuteAsync(Master, CheckPrecondition, commands, cancellationToken);
+        if (answer.Replies is not { } replies)
         {
-            return StepOutcome.Skipped(reason);
+            return StepOutcome.Skipped(answer.Reason);
         }
 
         if (replies[0].IsError)

@@ -176,10 +176,10 @@ public sealed record FollowMaster(
     {
         var (meets, _) = await MeetCommands.BuildAsync(Voters, context, cancellationToken);
         List<RedisCommand> commands = [ClusterCommands.Replicate(MasterId), .. meets];
-        var (replies, reason) = await context.ExecuteAsync(Replica, CheckPrecondition, commands, cancellationToken);
-        if (replies is null)
+        var answer = await context.ExecuteAsync(Replica, CheckPrecondition, commands, cancellationToken);
+        if (answer.Replies is not { } replies)
         {
-            return StepOutcome.Skipped(reason);
+            return StepOutcome.Skipped(answer.Reason);
         }
 
         return replies[0].IsError

@@ -6,8 +6,6 @@ namespace Slotwise.Reconcilers.Memory;
 /// </summary>
 public sealed class CompactionTimer
 {
-    const int Backoff = 4;
-
     /// <summary>
     /// How many more times the delay before replacing a fragmented server is multiplied if the server has
     /// <c>activedefrag</c> on, as it will probably recover by itself.
@@ -37,14 +35,14 @@ public sealed class CompactionTimer
 
         var replacements = !isHarmful && now - pod.HarmfulAt > LongestDelay ? 0 : pod.Replacements;
         var steps = replacements + (Defragmentation.IsOn(server.Settings) ? DefragmentingSteps : 0);
-        var delay = Math.Min(FirstDelay.TotalSeconds * Math.Pow(Backoff, steps), LongestDelay.TotalSeconds);
+        var delay = Backoff.Delay(FirstDelay, LongestDelay, steps, factor: 4);
         var since = isHarmful ? pod.Since ?? now : (TimeSpan?)null;
         _pods[server.Pod] = pod = pod with
         {
             Replacements = replacements,
             Since = since,
             HarmfulAt = isHarmful ? now : pod.HarmfulAt,
-            IsDue = (isFragmented && pod.IsDue) || (now - since)?.TotalSeconds >= delay,
+            IsDue = (isFragmented && pod.IsDue) || now - since >= delay,
         };
         return pod.IsDue;
     }

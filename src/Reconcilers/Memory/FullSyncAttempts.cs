@@ -38,7 +38,7 @@ public sealed class FullSyncAttempts
     /// <summary>How long the master waits before its next fork for a replica. The first retry has no delay.</summary>
     public TimeSpan Delay => _replicaFailures < 2
         ? TimeSpan.Zero
-        : new[] { LongestDelay, FirstDelay * Math.Pow(2, Math.Min(_replicaFailures - 2, 10)) }.Min();
+        : Backoff.Delay(FirstDelay, LongestDelay, Math.Min(_replicaFailures - 2, 10));
 
     /// <summary>Whether an INFO replication entry is a real replica (no backup or follower) still syncing.</summary>
     static bool IsUnfinished(ReplicaInfo replica) => replica is { Port: not 0, State: not "online" };

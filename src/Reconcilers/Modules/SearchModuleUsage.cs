@@ -87,11 +87,11 @@ public sealed record SearchModuleUsage(
         }
 
         var (server, runId) = Masters[position.Master];
-        var (opened, objection) = await context.OpenAsync(server, cancellationToken);
-        await using var session = opened;
+        var opened = await context.OpenAsync(server, cancellationToken);
+        await using var session = opened.Session;
         if (session is null)
         {
-            return (position, StepOutcome.Skipped(objection));
+            return (position, StepOutcome.Skipped(opened.Reason));
         }
 
         var master = new Master(server, session, cancellationToken);

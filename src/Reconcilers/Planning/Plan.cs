@@ -16,6 +16,9 @@ public sealed record Plan(IReadOnlyList<IStep> Steps, IReadOnlyList<Wait> Waits,
     /// </summary>
     public Plan? Healing { get; init; }
 
+    /// <summary>How often features need a reconcile even while nothing is to be done, as to sample a value.</summary>
+    public IReadOnlyList<TimeSpan> Polls { get; init; } = [];
+
     /// <summary>Whether the cluster is in the desired state.</summary>
     public bool IsSettled => Steps.Count == 0 && Waits.Count == 0 && Refusals.Count == 0;
 }

@@ -196,8 +196,7 @@ sealed record MoveRetry(int Attempt, string JobId, DateTimeOffset NextTry)
     public static MoveRetry After(MoveRetry? last, string job, DateTimeOffset now)
     {
         var attempt = Math.Min((last?.Attempt ?? 0) + 1, 100);
-        var pause = FirstDelay * Math.Pow(2, Math.Min(attempt - 1, 10));
-        return new MoveRetry(attempt, job, now + (pause < MaxDelay ? pause : MaxDelay));
+        return new MoveRetry(attempt, job, now + Backoff.Delay(FirstDelay, MaxDelay, attempt - 1));
     }
 
     public static MoveRetry AfterInterruption(string job, DateTimeOffset now) =>

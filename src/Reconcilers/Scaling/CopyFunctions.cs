@@ -27,11 +27,11 @@ public sealed record CopyFunctions(MemberReference From, MemberReference To) : I
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (dumps, reason) = await context.ExecuteAsync(
+        var answer = await context.ExecuteAsync(
             From.Server, nodes => Precondition(nodes, From), [ServerCommands.FunctionDump], cancellationToken);
-        if (dumps is null)
+        if (answer.Replies is not { } dumps)
         {
-            return StepOutcome.Skipped(reason);
+            return StepOutcome.Skipped(answer.Reason);
         }
 
         var dump = ServerCommands.FunctionDump.Read(dumps[0]);
@@ -51,10 +51,10 @@ public sealed record CopyFunctions(MemberReference From, MemberReference To) : I
 
     async Task<StepOutcome> RestoreAsync(byte[] dump, StepContext context, CancellationToken cancellationToken)
     {
-        var (session, objection) = await context.OpenAsync(To.Server, cancellationToken);
-        if (session is null)
+        var opened = await context.OpenAsync(To.Server, cancellationToken);
+        if (opened.Session is not { } session)
         {
-            return StepOutcome.Skipped(objection);
+            return StepOutcome.Skipped(opened.Reason);
         }
 
         await using var open = session;

@@ -42,11 +42,11 @@ public sealed record RetirePods(ChangeStatefulSet Change, IReadOnlyList<MemberRe
 
     async Task<string?> RecheckAsync(MemberReference server, StepContext context, CancellationToken cancellationToken)
     {
-        var (replies, reason) = await context.ExecuteAsync(
+        var answer = await context.ExecuteAsync(
             server.Server, nodes => Precondition(nodes, server), [CountKeys], cancellationToken);
-        if (replies is null)
+        if (answer.Replies is not { } replies)
         {
-            return reason;
+            return answer.Reason;
         }
 
         return MustBeEmpty && CountKeys.Read(replies[0]).KeysByDatabase.Values.Any(keys => keys > 0)

@@ -42,11 +42,11 @@ public sealed record SearchLargeKeys(
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var start = context.Time.GetTimestamp();
-        var (opened, objection) = await context.OpenAsync(Source, cancellationToken);
-        await using var session = opened;
+        var opened = await context.OpenAsync(Source, cancellationToken);
+        await using var session = opened.Session;
         if (session is null)
         {
-            return StepOutcome.Skipped(objection);
+            return StepOutcome.Skipped(opened.Reason);
         }
 
         var sizer = new KeySizer(SendAsync, ServerInfo.Read((await SendAsync([ServerInfo]))[0]));

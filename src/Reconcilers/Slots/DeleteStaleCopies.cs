@@ -86,7 +86,13 @@ public sealed record DeleteStaleKeys(MemberReference Holder, string? History, IR
             for (var remaining = owner.Slots; !remaining.IsEmpty && obstacle is null && !IsTimeUp();)
             {
                 var batch = owner with { Slots = remaining.Take(SlotsPerPipeline) };
-                (var keys, obstacle) = await DeleteBatchAsync(batch, context, cancellationToken);
+                var result = await DeleteBatchAsync(batch, context, cancellationToken);
+                if (result is not int[] keys)
+                {
+                    obstacle = result.Value as StepOutcome;
+                    break;
+                }
+
                 start ??= keys is [] ? null : context.Time.GetTimestamp();
                 deleted += keys.Length;
                 affected = affected.Union(SlotSet.Of(keys));
@@ -111,14 +117,13 @@ public sealed record DeleteStaleKeys(MemberReference Holder, string? History, IR
         bool IsTimeUp() => start is { } began && context.Time.GetElapsedTime(began) >= TimeBudget;
     }
 
-    /// <summary>Deletes up to <see cref="KeysPerSlot"/> keys per slot. Returns each key's slot, or why none.</summary>
-    async Task<(int[] Keys, StepOutcome? Obstacle)> DeleteBatchAsync(
-        CurrentKeys batch, StepContext context, CancellationToken token)
+    /// <summary>Deletes up to <see cref="KeysPerSlot"/> keys per slot.</summary>
+    async Task<Deletion> DeleteBatchAsync(CurrentKeys batch, StepContext context, CancellationToken token)
     {
         var listing = await SendAsync(batch, slot => [ListKeys(slot)], context, token);
         if (FindObstacle(listing) is { } notListed)
         {
-            return ([], notListed);
+            return notListed;
         }
 
         // The replies to the commands that prepare the holder are between the lists.
@@ -128,13 +133,13 @@ public sealed record DeleteStaleKeys(MemberReference Holder, string? History, IR
             .ToLookup(key => SlotHash.Of(key));
         if (keys.Count == 0)
         {
-            return ([], null);
+            return Array.Empty<int>();
         }
 
         if (await context.CheckAsync(
             batch.Owner.Server, [Replication], (nodes, answers) => CheckOwner(batch, nodes, answers), token) is { } why)
         {
-            return ([], StepOutcome.Skipped(why));
+            return StepOutcome.Skipped(why);
         }
 
         // One command per key: an importing server rejects a command with several keys if one of them has expired.
@@ -146,16 +151,15 @@ public sealed record DeleteStaleKeys(MemberReference Holder, string? History, IR
                 async command => (await context.ExecuteAsync(Holder.Server, _ => null, [command], token)).Replies);
         }
 
-        return FindObstacle(deletion) is { } notDeleted
-            ? ([], notDeleted)
-            : ([.. keys.SelectMany(slot => slot.Select(_ => slot.Key))], null);
+        int[] slots = [.. keys.SelectMany(slot => slot.Select(_ => slot.Key))];
+        return FindObstacle(deletion) ?? new Deletion(slots);
     }
 
     /// <summary>
     /// Sends each slot's commands to the holder while it imports that slot, as it rejects them otherwise. A new mark
     /// must not outlast the pipeline: should the proof be lost, the copies would then pass for migrated keys.
     /// </summary>
-    async Task<(IReadOnlyList<RespValue>? Replies, string Reason)> SendAsync(
+    async Task<Answer> SendAsync(
         CurrentKeys batch,
         Func<int, IEnumerable<RedisCommand>> commandsOf,
         StepContext context,
@@ -199,7 +203,7 @@ public sealed record DeleteStaleKeys(MemberReference Holder, string? History, IR
 
     static RedisCommand<IReadOnlyList<byte[]>> ListKeys(int slot) => ClusterCommands.GetKeysInSlot(slot, KeysPerSlot);
 
-    StepOutcome? FindObstacle((IReadOnlyList<RespValue>? Replies, string Reason) answer) =>
+    StepOutcome? FindObstacle(Answer answer) =>
         answer.Replies is null ? StepOutcome.Skipped(answer.Reason)
         : answer.Replies.FirstOrDefault(reply => reply.IsError) is { IsError: true } error
             ? StepOutcome.Failed($"could not {Description}: {error.ErrorText}")
@@ -212,4 +216,7 @@ public sealed record DeleteStaleKeys(MemberReference Holder, string? History, IR
         && Replication.Read(answers[0]).ReplicationId == batch.History
             ? null
             : $"{batch.Owner} may no longer have all keys of slots {batch.Slots}";
+
+    /// <summary>The slot of each deleted key, or the outcome that says why none was deleted.</summary>
+    union Deletion(int[], StepOutcome);
 }

@@ -46,23 +46,19 @@ public sealed record FragileKeySearch(
     }
 
     /// <summary>Searches the source for keys that the migration would damage, before any of them moves.</summary>
-    /// <returns>The move, narrowed so that it damages no key; or the step's outcome if nothing can move now.</returns>
-    public async Task<(MoveSlots? Move, StepOutcome? Outcome)> NarrowAsync(
-        MoveSlots move, StepContext context, CancellationToken token)
+    public async Task<NarrowedMove> NarrowAsync(MoveSlots move, StepContext context, CancellationToken token)
     {
-        var (opened, objection) = await context.OpenAsync(move.Source.Server, token);
-        await using var source = opened;
+        var opened = await context.OpenAsync(move.Source.Server, token);
+        await using var source = opened.Session;
         if (source is null)
         {
-            return (null, StepOutcome.Skipped(objection));
+            return StepOutcome.Skipped(opened.Reason);
         }
 
-        var narrowed = (Series ?? Streams) is null
-            ? (Move: move, Outcome: null)
-            : await NarrowByTypeAsync(move, source, context, token);
-        return narrowed.Move is { Method: SlotMoveMethod.SetSlot } keyByKey
+        var narrowed = (Series ?? Streams) is null ? move : await NarrowByTypeAsync(move, source, context, token);
+        return narrowed is MoveSlots { Method: SlotMoveMethod.SetSlot } keyByKey
             && await FindBlessedAsync(keyByKey, source, context, token) is { } outcome
-            ? (null, outcome)
+            ? outcome
             : narrowed;
     }
 
@@ -91,13 +87,13 @@ public sealed record FragileKeySearch(
         return StepOutcome.Refused(message, "WouldLoseMarks") with { RetryAfter = SearchAgainAfter };
     }
 
-    async Task<(MoveSlots? Move, StepOutcome? Outcome)> NarrowByTypeAsync(
+    async Task<NarrowedMove> NarrowByTypeAsync(
         MoveSlots move, IRedisSession source, StepContext context, CancellationToken token)
     {
         var counts = await source.ExecuteAsync([SimpleKeyTypes.CoverAllKeys], StepContext.ReplyTimeout, token);
         if (SimpleKeyTypes.CoverAllKeys.Read(counts[0]))
         {
-            return (move, null);
+            return move;
         }
 
         var borrow =
@@ -114,16 +110,16 @@ public sealed record FragileKeySearch(
         await source.ExecuteAsync([TemporaryPermissions.Revoke], StepContext.ReplyTimeout, token);
         if (series is { IsEmpty: false })
         {
-            return (null, Refuse(move, series));
+            return Refuse(move, series);
         }
 
         if (series is null || streams is null)
         {
-            return (null, Searched(move));
+            return Searched(move);
         }
 
         var others = move.Slots.Except(streams);
-        return (others.IsEmpty ? move with { Method = SlotMoveMethod.SetSlot } : move with { Slots = others }, null);
+        return others.IsEmpty ? move with { Method = SlotMoveMethod.SetSlot } : move with { Slots = others };
 
         async Task<SlotSet?> FindAsync(FragileKeyScanner? keys, SlotSet scope, string version) => keys is null
             ? SlotSet.Empty
@@ -141,3 +137,6 @@ public sealed record FragileKeySearch(
         return StepOutcome.Refused(message, "WouldLoseRules") with { RetryAfter = SearchAgainAfter };
     }
 }
+
+/// <summary>A move that is narrowed so that it damages no key, or the step's outcome if nothing can move now.</summary>
+public union NarrowedMove(MoveSlots, StepOutcome);

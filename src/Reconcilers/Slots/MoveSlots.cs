@@ -90,9 +90,13 @@ public sealed record MoveSlots(
 
         if (Search is not null)
         {
-            var (harmless, outcome) = await Search.NarrowAsync(this with { Search = null }, context, cancellationToken);
-            outcome ??= await harmless!.ExecuteAsync(context, cancellationToken);
-            return outcome.Event == "KeyTooLarge" && harmless?.Method != Method
+            var narrowed = await Search.NarrowAsync(this with { Search = null }, context, cancellationToken);
+            var (outcome, method) = narrowed switch
+            {
+                MoveSlots harmless => (await harmless.ExecuteAsync(context, cancellationToken), harmless.Method),
+                StepOutcome instead => (instead, (SlotMoveMethod?)null),
+            };
+            return outcome.Event == "KeyTooLarge" && method != Method
                 ? outcome with { Message = $"{outcome.Message}, or {FragileKeySearch.AvoidKeyByKey}" }
                 : outcome;
         }
@@ -102,20 +106,20 @@ public sealed record MoveSlots(
             return refusal;
         }
 
-        var (source, objection) = await OpenAsync(Source.Server, context, cancellationToken);
+        var toSource = await OpenAsync(Source.Server, context, cancellationToken);
+        await using var source = toSource.Session;
         if (source is null)
         {
-            return StepOutcome.Skipped(objection);
+            return StepOutcome.Skipped(toSource.Reason);
         }
 
-        await using var disposedSource = source;
-        (var target, objection) = await OpenAsync(Target.Server, context, cancellationToken);
+        var toTarget = await OpenAsync(Target.Server, context, cancellationToken);
+        await using var target = toTarget.Session;
         if (target is null)
         {
-            return StepOutcome.Skipped(objection);
+            return StepOutcome.Skipped(toTarget.Reason);
         }
 
-        await using var disposedTarget = target;
         await using var replicas = new ReplicaSessions();
         if (await replicas.OpenAsync(Safety, context, cancellationToken) is { } absence)
         {
@@ -153,16 +157,13 @@ public sealed record MoveSlots(
     /// Opens one connection, or several to a Valkey server, where each SETSLOT blocks its connection until the replicas
     /// have acknowledged it.
     /// </summary>
-    async Task<(IRedisSession? Session, string Reason)> OpenAsync(
-        ServerReference server,
-        StepContext context,
-        CancellationToken cancellationToken)
+    async Task<Opened> OpenAsync(ServerReference server, StepContext context, CancellationToken cancellationToken)
     {
-        var (session, objection) = await context.OpenAsync(server, cancellationToken);
+        var opened = await context.OpenAsync(server, cancellationToken);
         var isQuick = Slots.Count < ParallelSession.MinSlots && !IsThrottled;
-        if (session is null || Method != SlotMoveMethod.SetSlot || isQuick)
+        if (opened is not IRedisSession session || Method != SlotMoveMethod.SetSlot || isQuick)
         {
-            return (session, objection);
+            return opened;
         }
 
         List<IRedisSession> sessions = [session];
@@ -171,7 +172,7 @@ public sealed record MoveSlots(
             var answers = await session.ExecuteAsync([ServerInfo], NodeTimeouts.CommandTimeout, cancellationToken);
             while (ServerInfo.Read(answers[0]).IsValkey
                 && sessions.Count < ParallelSession.Connections
-                && (await context.OpenAsync(server, cancellationToken)).Session is { } another)
+                && await context.OpenAsync(server, cancellationToken) is IRedisSession another)
             {
                 sessions.Add(another);
             }
@@ -182,7 +183,7 @@ public sealed record MoveSlots(
             throw;
         }
 
-        return (sessions.Count > 1 ? new ParallelSession(sessions) : session, "");
+        return sessions.Count > 1 ? new ParallelSession(sessions) : opened;
     }
 
     async Task<StepOutcome> MoveAsync(

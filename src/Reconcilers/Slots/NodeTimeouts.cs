@@ -89,9 +89,9 @@ sealed class NodeTimeouts(StepContext context, ObjectReference set)
         {
             try
             {
-                var (replies, reason) = await context.ExecuteAsync(server, _ => null, commands, cancellationToken);
-                return replies is null ? reason
-                    : replies[0].IsError ? $"{server} did not take {Directive} {Text(value)}: {replies[0].ErrorText}"
+                var answer = await context.ExecuteAsync(server, _ => null, commands, cancellationToken);
+                return answer.Replies is not [var reply, ..] ? answer.Reason
+                    : reply.IsError ? $"{server} did not take {Directive} {Text(value)}: {reply.ErrorText}"
                     : null;
             }
             catch (RedisException e)

@@ -68,7 +68,7 @@ sealed record OpenMove(NodeId Source, MemberReference Target, int TargetShard, S
             var slots = ImportedFrom(Source, myself.Importing);
             RedisCommand[] commands = [.. slots.Select(ClusterCommands.CountKeysInSlot)];
             return slots.IsEmpty ? slots
-                : await context.ExecuteAsync(Target.Server, _ => null, commands, default) is ({ } counts, _)
+                : (await context.ExecuteAsync(Target.Server, _ => null, commands, default)).Replies is { } counts
                     ? SlotCounts.WithKeys(slots, counts)
                 : null;
         }

@@ -46,11 +46,11 @@ public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, S
         }
 
         RedisCommand[] commands = [ClusterCommands.BumpEpoch];
-        var (replies, reason) = await context.ExecuteAsync(
+        var answer = await context.ExecuteAsync(
             Master, nodes => FindObstacle(nodes, context.Time.GetElapsedTime(began)), commands, cancellationToken);
-        if (replies is null)
+        if (answer.Replies is not { } replies)
         {
-            return StepOutcome.Skipped(reason);
+            return StepOutcome.Skipped(answer.Reason);
         }
 
         return replies[0] switch

@@ -62,7 +62,7 @@ public sealed record RedirectMove(ServerReference Server, SlotSet Slots, MemberR
     static bool IsUnwrittenSincePromotion(RedisInfo info) =>
         info.Number("second_repl_offset") is > 0 and var next && info.MasterOffset + 1 - next < FirstWriteBytes;
 
-    async Task<(IReadOnlyList<RespValue>? Replies, string Reason)> MarkOwnerAsync(
+    async Task<Answer> MarkOwnerAsync(
         RedisCommand[] commands, StepContext context, CancellationToken cancellationToken)
     {
         // The slots that were not MIGRATING for a while, so clients may have recreated keys that had already moved.

@@ -65,8 +65,7 @@ public sealed class StepContext(
     /// </summary>
     /// <param name="precondition">Returns why the server's CLUSTER NODES forbids the commands; otherwise null.</param>
     /// <param name="cancellationToken">Stops waiting. Commands that were sent may still be executed.</param>
-    /// <returns>The replies, or why nothing was sent.</returns>
-    public Task<(IReadOnlyList<RespValue>? Replies, string Reason)> ExecuteAsync(
+    public Task<Answer> ExecuteAsync(
         ServerReference server,
         Func<ClusterNodesTable, string?> precondition,
         IReadOnlyList<RedisCommand> commands,
@@ -74,7 +73,7 @@ public sealed class StepContext(
         ExecuteAsync(server, [], (nodes, _) => precondition(nodes), commands, cancellationToken);
 
     /// <summary>Sends commands to a verified server if a precondition holds for the replies to queries.</summary>
-    public async Task<(IReadOnlyList<RespValue>? Replies, string Reason)> ExecuteAsync(
+    public async Task<Answer> ExecuteAsync(
         ServerReference server,
         IReadOnlyList<RedisCommand> queries,
         Func<ClusterNodesTable, IReadOnlyList<RespValue>, string?> precondition,
@@ -93,7 +92,7 @@ public sealed class StepContext(
             commands,
             ReplyTimeout,
             cancellationToken);
-        return (replies, reason ?? "");
+        return replies is null ? reason! : new Answer(replies);
     }
 
     /// <summary>Checks a precondition, and changes nothing. Returns why it does not hold; null if it holds.</summary>
@@ -101,12 +100,10 @@ public sealed class StepContext(
         ServerReference server,
         IReadOnlyList<RedisCommand> queries,
         Func<ClusterNodesTable, IReadOnlyList<RespValue>, string?> precondition,
-        CancellationToken cancellationToken)
-    {
-        var (replies, reason) =
-            await ExecuteAsync(server, queries, precondition, [ServerCommands.Ping], cancellationToken);
-        return replies is null ? reason : null;
-    }
+        CancellationToken cancellationToken) =>
+        await ExecuteAsync(server, queries, precondition, [ServerCommands.Ping], cancellationToken) is string reason
+            ? reason
+            : null;
 
     /// <summary>Runs a command with a temporary permission; null if another server has that address.</summary>
     public async Task<RespValue?> QueryWithPermissionAsync(
@@ -126,16 +123,14 @@ public sealed class StepContext(
     /// <summary>
     /// Opens a separate connection, and verifies that it reaches that pod's server. The caller must dispose it.
     /// </summary>
-    /// <returns>The session, or why there is none.</returns>
-    public Task<(IRedisSession? Session, string Reason)> OpenAsync(
-        ServerReference server,
-        CancellationToken cancellationToken) => OpenAsync(server, _credentials, cancellationToken);
+    public Task<Opened> OpenAsync(ServerReference server, CancellationToken cancellationToken) =>
+        OpenAsync(server, _credentials, cancellationToken);
 
     /// <summary>
     /// Opens a separate, verified connection, trying each of the cluster's certificates in turn, as a reconcile does
     /// when it has no open connection. The server may no longer trust the certificate with which it was last reached.
     /// </summary>
-    public Task<(IRedisSession? Session, string Reason)> ReopenAsync(
+    public Task<Opened> ReopenAsync(
         ServerReference server,
         CancellationToken cancellationToken) => observation.Endpoints.QueryAsync(
             server.Endpoint.Host,
@@ -143,11 +138,11 @@ public sealed class StepContext(
             endpoint => OpenAsync(server with { Endpoint = endpoint }, cancellationToken));
 
     /// <summary>Opens a separate connection without logging in, like a client that has no password.</summary>
-    public Task<(IRedisSession? Session, string Reason)> OpenAsClientAsync(
+    public Task<Opened> OpenAsClientAsync(
         ServerReference server,
         CancellationToken cancellationToken) => OpenAsync(server, login: null, cancellationToken);
 
-    async Task<(IRedisSession? Session, string Reason)> OpenAsync(
+    async Task<Opened> OpenAsync(
         ServerReference server,
         RedisCredentials? login,
         CancellationToken cancellationToken)
@@ -158,7 +153,7 @@ public sealed class StepContext(
         {
             var answers = await session.ExecuteAsync([ServerInfo], ReplyTimeout, cancellationToken);
             objection = FindIdentityMismatch(server, ServerInfo.Read(answers[0]));
-            return objection is null ? (session, "") : (null, objection);
+            return objection ?? new Opened(session);
         }
         catch (RedisException e)
         {

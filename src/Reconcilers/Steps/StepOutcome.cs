@@ -47,7 +47,7 @@ public sealed record StepOutcome(StepResult Result, string Message, string? Even
     /// <param name="done">The outcome if all commands succeeded.</param>
     /// <param name="isHarmless">Whether an error reply only means that its command had nothing left to do.</param>
     public static StepOutcome Of(
-        (IReadOnlyList<RespValue>? Replies, string Reason) answer,
+        Answer answer,
         string failure,
         StepOutcome done,
         Func<RespValue, bool>? isHarmless = null) =>

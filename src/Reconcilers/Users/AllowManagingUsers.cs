@@ -25,10 +25,10 @@ public sealed record AllowManagingUsers(ServerReference Server, AclUser Operator
     {
         try
         {
-            var (session, reason) = await context.OpenAsClientAsync(Server, cancellationToken);
-            if (session is null)
+            var opened = await context.OpenAsClientAsync(Server, cancellationToken);
+            if (opened.Session is not { } session)
             {
-                return StepOutcome.Skipped(reason);
+                return StepOutcome.Skipped(opened.Reason);
             }
 
             await using (session)

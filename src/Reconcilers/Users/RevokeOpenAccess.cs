@@ -88,11 +88,10 @@ public sealed record DeleteUnknownUsers(ServerReference Server, IReadOnlyList<st
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         // The observation has the names as text, but a name may be empty or have any bytes.
-        var (replies, reason) =
-            await context.ExecuteAsync(Server, _ => null, [ServerCommands.AclList], cancellationToken);
-        if (replies is null || FindUnknown(replies[0]) is not [_, ..] names)
+        var answer = await context.ExecuteAsync(Server, _ => null, [ServerCommands.AclList], cancellationToken);
+        if (answer.Replies is not [var users] || FindUnknown(users) is not [_, ..] names)
         {
-            return StepOutcome.Skipped(replies is null ? reason : $"{Server} has no unknown users");
+            return StepOutcome.Skipped(answer is string reason ? reason : $"{Server} has no unknown users");
         }
 
         var delete = new RedisCommand(["ACL", "DELUSER", .. names.Select(name => new RedisArgument(name))]);

@@ -149,8 +149,8 @@ public sealed record SetUsers(
 
             try
             {
-                var (opened, objection) = await context.OpenAsync(server, cancellationToken);
-                await using var session = opened;
+                var opened = await context.OpenAsync(server, cancellationToken);
+                await using var session = opened.Session;
                 if (session is not null && await IsLoadingAsync(session))
                 {
                     Failures.Add($"{server} is loading its data");
@@ -168,7 +168,7 @@ public sealed record SetUsers(
                     return DeniedModules.Deny(ReadOnlyAcl.Apply(user, secret, ofModules), files, commands);
                 }
 
-                Failures.Add(objection);
+                Failures.Add(opened.Reason);
             }
             catch (RedisException e)
             {
@@ -209,13 +209,13 @@ public sealed record SetUsers(
         {
             try
             {
-                var (replies, objection) = await context.ExecuteAsync(server, _ => null, commands, cancellationToken);
-                if (replies is null)
+                var answer = await context.ExecuteAsync(server, _ => null, commands, cancellationToken);
+                if (answer is string objection)
                 {
                     Failures.Add(objection);
                 }
 
-                return replies;
+                return answer.Replies;
             }
             catch (RedisException e)
             {

@@ -45,19 +45,19 @@ public sealed record RewriteAof(ServerReference Server, ObjectReference Pod, Aof
     /// <summary>
     /// Sends BGREWRITEAOF with the clients' login, as servers started by the first release deny it to the operator.
     /// </summary>
-    async Task<(IReadOnlyList<RespValue>? Replies, string Reason)> SendAsClientAsync(
+    async Task<Answer> SendAsClientAsync(
         StepContext context, CancellationToken cancellationToken)
     {
-        var (session, reason) = await context.OpenAsClientAsync(Server, cancellationToken);
-        if (session is null)
+        var opened = await context.OpenAsClientAsync(Server, cancellationToken);
+        if (opened.Session is not { } session)
         {
-            return (null, reason);
+            return opened.Reason;
         }
 
         await using (session)
         {
             RedisCommand[] commands = [ServerCommands.RewriteAof];
-            return (await session.ExecuteAsync(commands, StepContext.ReplyTimeout, cancellationToken), "");
+            return new(await session.ExecuteAsync(commands, StepContext.ReplyTimeout, cancellationToken));
         }
     }
 }

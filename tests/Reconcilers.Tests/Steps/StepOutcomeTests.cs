@@ -21,5 +21,5 @@ public sealed class StepOutcomeTests
     public void A_step_is_done_when_all_commands_succeeded() => Assert.Equal(Closed, Of([RespValue.Ok, RespValue.Ok]));
 
     static StepOutcome Of(RespValue[]? replies, string reason = "") =>
-        StepOutcome.Of((replies, reason), "did not close 2 slots", Closed);
+        StepOutcome.Of(replies is null ? reason : new Answer(replies), "did not close 2 slots", Closed);
 }

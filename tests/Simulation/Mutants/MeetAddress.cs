@@ -17,7 +17,7 @@ sealed record MeetAddress(ServerReference Sender, string Address, int BusPort) :
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (replies, reason) = await context.ExecuteAsync(Sender, _ => null, [ClusterCommands.Meet(Address, ClusterPorts.Data, BusPort)], cancellationToken);
-        return replies is null ? StepOutcome.Skipped(reason) : new StepOutcome(StepResult.Done, $"{Sender} greeted {Address}");
+        var answer = await context.ExecuteAsync(Sender, _ => null, [ClusterCommands.Meet(Address, ClusterPorts.Data, BusPort)], cancellationToken);
+        return answer is string reason ? StepOutcome.Skipped(reason) : new StepOutcome(StepResult.Done, $"{Sender} greeted {Address}");
     }
 }

@@ -150,8 +150,8 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         Safeguards.AssertSourceHasKeys(context, master, marks, slots);
 
         // Back off exponentially, because each copy makes the source fork.
-        var backoff = Math.Min(Math.Pow(2, state.UnfinishedCopies) - 1, MaxBackoff.TotalSeconds);
-        if (context.Now < _copiedAt.AddSeconds(backoff))
+        var second = TimeSpan.FromSeconds(1);
+        if (context.Now < _copiedAt + Backoff.Delay(second, MaxBackoff + second, state.UnfinishedCopies) - second)
         {
             throw state.Problem ?? new(Failure.Interrupted, $"{master.Server} repeatedly needs a full copy");
         }

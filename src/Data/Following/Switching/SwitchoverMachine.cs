@@ -151,7 +151,8 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
             _ => state with
             {
                 Problem = DescribeFailure(failure, state.Orders),
-                NextAttempt = now.AddSeconds(Math.Min(600, Math.Pow(4, state.Closings))),
+                NextAttempt =
+                    now + Backoff.Delay(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10), state.Closings, factor: 4),
             },
         };
 

@@ -8,7 +8,8 @@ sealed class ForkBackoff
     readonly List<(NodeId Master, DateTimeOffset At)> _forks = [];
 
     /// <summary>Returns 1 s for the first three forks, then 4 s, 16 s and so on, up to half an hour.</summary>
-    public static TimeSpan DelayAfter(int forks) => TimeSpan.FromSeconds(Math.Clamp(Math.Pow(4, forks - 3), 1, 1800));
+    public static TimeSpan DelayAfter(int forks) =>
+        Backoff.Delay(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(30), forks - 3, factor: 4);
 
     /// <summary>Records a fork that failed, or that was needed because the shard could not be restored.</summary>
     public void Record(NodeId master, DateTimeOffset now)

@@ -15,10 +15,10 @@ sealed class ReplicaSessions : IAsyncDisposable
     {
         foreach (var (replica, limit) in safety.TargetReplicas)
         {
-            var (session, objection) = await context.OpenAsync(replica.Server, cancellationToken);
-            if (session is null)
+            var opened = await context.OpenAsync(replica.Server, cancellationToken);
+            if (opened.Session is not { } session)
             {
-                return objection;
+                return opened.Reason;
             }
 
             _sides.Add(new SlotMoveSide(session, replica.Id) { Name = $"{replica}", MemoryLimit = limit });

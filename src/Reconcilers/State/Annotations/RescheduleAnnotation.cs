@@ -16,7 +16,7 @@ public sealed record RescheduleAnnotation(int Risk, int Attempts, DateTimeOffset
     /// Whether to reschedule a replica now. The wait is a minute, times five per failed attempt, up to a week.
     /// </summary>
     public bool IsDue(DateTimeOffset now) =>
-        (now - Since).TotalMinutes >= Math.Min(Math.Pow(5, Attempts), 7 * TimeSpan.MinutesPerDay);
+        now - Since >= Backoff.Delay(TimeSpan.FromMinutes(1), TimeSpan.FromDays(7), Attempts, factor: 5);
 
     public override string ToString() => $"{Risk} {Attempts} {Codecs.RoundedTime.Format(Since)}";
 

@@ -93,13 +93,15 @@ public sealed record PodAdmissionCheck(ObjectReference Set, string Name)
 
     async Task<string?> CheckClaimAsync(V1StatefulSet set, IKubernetesApi api, CancellationToken token) =>
         StatefulSetPods.ClaimFor(set, Name) is { } claim
-            ? (await DryRunAsync<V1PersistentVolumeClaim>(api, claim, token)).Refusal
+        && await DryRunAsync<V1PersistentVolumeClaim>(api, claim, token) is string refusal
+            ? refusal
             : null;
 
     async Task<string?> CheckPodAsync(V1StatefulSet set, IKubernetesApi api, CancellationToken token)
     {
         // Quotas are checked last, and only the first exceeded one is reported. Its usage includes the old pod.
-        var (admitted, refusal) = await DryRunAsync<V1Pod>(api, StatefulSetPods.PodFor(set, Name), token);
+        var result = await DryRunAsync<V1Pod>(api, StatefulSetPods.PodFor(set, Name), token);
+        var refusal = result.Value as string;
         var exceeded = ExceededQuota.Read(refusal);
         if (exceeded is null && (refusal is not null || PodsForQuota.Count <= 1))
         {
@@ -107,14 +109,15 @@ public sealed record PodAdmissionCheck(ObjectReference Set, string Name)
         }
 
         var quotas = await ListQuotasAsync(api, token);
-        if (exceeded is null && quotas.Count > 0 && admitted is null)
+        if (exceeded is null && quotas.Count > 0 && result is not V1Pod)
         {
             // A pod of this name exists, so the dry run did not show what admission adds. Repeat it without a name.
             var unnamed = StatefulSetPods.PodFor(set, Name);
             unnamed["metadata"]!.AsObject().Remove("name");
-            (admitted, _) = await DryRunAsync<V1Pod>(api, unnamed, token);
+            result = await DryRunAsync<V1Pod>(api, unnamed, token);
         }
 
+        var admitted = result.Value as V1Pod;
         if (exceeded is null && (quotas.Count == 0 || admitted is null))
         {
             return null;
@@ -141,20 +144,17 @@ public sealed record PodAdmissionCheck(ObjectReference Set, string Name)
         }
     }
 
-    /// <summary>Creates an object in a dry run, and returns it as admitted, or else the rejection message.</summary>
-    /// <returns>Two nulls if the name is taken, or if the dry run is not permitted or supported.</returns>
-    async Task<(T? Admitted, string? Refusal)> DryRunAsync<T>(
-        IKubernetesApi api, JsonObject obj, CancellationToken token)
+    async Task<DryRun<T>> DryRunAsync<T>(IKubernetesApi api, JsonObject obj, CancellationToken token)
         where T : class, IKubernetesObject<T>
     {
         try
         {
-            return (await api.DryRunCreateAsync<T>(Set.Namespace, obj, token), null);
+            return await api.DryRunCreateAsync<T>(Set.Namespace, obj, token);
         }
         catch (KubernetesApiException e)
             when (e.IsAlreadyExists || Mentions(e, "cannot create resource") || Mentions(e, "does not support dry run"))
         {
-            return (null, null);
+            return default;
         }
         catch (KubernetesApiException e)
             when (e is { IsInvalid: true } or { IsForbidden: true, IsNamespaceTerminating: false }
@@ -162,10 +162,16 @@ public sealed record PodAdmissionCheck(ObjectReference Set, string Name)
                 || Mentions(e, "denied request"))
         {
             // Matched by text: a webhook or policy picks its own HTTP status, and a webhook that is down causes a 500.
-            return (null, e.Message);
+            return e.Message;
         }
     }
 
     static bool Mentions(KubernetesApiException e, string message) =>
         e.Message.Contains(message, StringComparison.Ordinal);
+
+    /// <summary>
+    /// An object as it was admitted, or the rejection message. It is neither if the name is taken, or if the dry run is
+    /// not permitted or supported.
+    /// </summary>
+    union DryRun<T>(T, string);
 }

@@ -8,10 +8,10 @@ static class GuardPermissions
 {
     /// <summary>Sends commands that may be repeated, and sends them again if a permission had to be granted.</summary>
     public static async Task<IReadOnlyList<RespValue>?> SendAsync(
-        Func<IReadOnlyList<RedisCommand>, Task<(IReadOnlyList<RespValue>? Replies, string Reason)>> send,
+        Func<IReadOnlyList<RedisCommand>, Task<Answer>> send,
         IReadOnlyList<RedisCommand> commands)
     {
-        var (replies, _) = await send(commands);
+        var replies = (await send(commands)).Replies;
         if (replies?.Any(reply => reply.ErrorCode == "NOPERM") != true)
         {
             return replies;
