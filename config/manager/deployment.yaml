@@ -43,7 +43,7 @@ spec:
                     app.kubernetes.io/name: slotwise
       containers:
         - name: slotwise
-          image: slotwise/slotwise:0.1.0
+          image: slotwise/slotwise:0.2.0
           imagePullPolicy: IfNotPresent
           env:
             - name: SLOTWISE_METRICS_PORT

@@ -13,7 +13,7 @@ namespace Slotwise.Reconcilers;
 /// <item>that the cluster was once formed, so that a slot without an owner is lost rather than new;</item>
 /// <item>each server's node: once its pod is gone, only the node's state shows whether its process has exited;</item>
 /// <item>failovers that others caused, and elections in which servers ran, because servers remember them;</item>
-/// <item>the hash of each pod template as admitted, and the current equivalents of release 1's template stamps.</item>
+/// <item>the hash of each pod template as admitted.</item>
 /// </list>
 /// </summary>
 public static class RecordState
@@ -38,10 +38,9 @@ public static class RecordState
                 var before = view.AnnotationsOn(set);
                 RecordMembers(view, before, shard, changes);
                 RecordFailover(view, set, before, shard, changes);
-                RecordTemplate(view, set, shard, changes);
-                if (changes.Count > 0 && !ShardAnnotations.Placed.Read(set) && HasNewPod(view, before, shard))
+                if (TemplateDrift.IsUnrecorded(set))
                 {
-                    changes.Add(ShardAnnotations.Placed.To(true));
+                    changes.Add(TemplateDrift.AnnotationFor(set));
                 }
             }
 
@@ -54,9 +53,6 @@ public static class RecordState
 
         return RuleResult.Of(steps);
     }
-
-    static bool HasNewPod(ClusterView view, IReadOnlyList<MemberAnnotation> before, int shard) =>
-        view.MembersOf(shard).Any(member => before.All(entry => entry.PodUid != member.Pod.Uid));
 
     static void RecordMembers(
         ClusterView view, IReadOnlyList<MemberAnnotation> before, int shard, List<AnnotationChange> changes)
@@ -155,19 +151,4 @@ public static class RecordState
         && last.Candidate == master.Id
         && last.Master == former.Id
         && view.Observation.At - last.At < 2 * HandoverLimits.Timeout;
-
-    static void RecordTemplate(ClusterView view, V1StatefulSet set, int shard, List<AnnotationChange> changes)
-    {
-        if (TemplateDrift.IsUnrecorded(set))
-        {
-            changes.Add(TemplateDrift.AnnotationFor(set));
-        }
-
-        var pods = view.Observation.PodsOf(shard).Select(pod => pod.Pod);
-        var former = RolloutState.Of(view).Stamps.AnnotationFor(set, pods);
-        if (former.Changes(set))
-        {
-            changes.Add(former);
-        }
-    }
 }

@@ -43,7 +43,6 @@ public sealed partial class RedisClusterController(
     readonly StatusThrottle _statusThrottle = new(time);
     readonly RefusedSteps _refusals = new(time);
     readonly DeletionNotifier _notifier = new(caches, kubernetes, redis, time);
-    bool _hasWarned;
 
     /// <summary>The per-cluster cache of values that are expensive to compute, kept across reconciles.</summary>
     public ResultCaches Results { get; init; } = new();
@@ -194,13 +193,6 @@ public sealed partial class RedisClusterController(
                 new ApplyOptions { FieldManager = RedisClusterLabels.FieldManager, Subresource = "status" },
                 cancellationToken);
         }
-        catch (KubernetesApiException e) when (e.IsUndeclaredField && status is not { Binding: null, Defaults: null })
-        {
-            // If the operator was upgraded without its CRD, that CRD lacks newer fields, and the API server rejects
-            // the whole status. Retry without them.
-            LogOldDefinition(Interlocked.Exchange(ref _hasWarned, true) ? LogLevel.Debug : LogLevel.Warning);
-            return await ReportAsync(view, plan, status with { Binding = null, Defaults = null }, cancellationToken);
-        }
         catch (KubernetesApiException e)
         {
             // Do not rethrow: a failing status write must not delay the reconciles that repair the cluster.
@@ -219,9 +211,6 @@ public sealed partial class RedisClusterController(
 
         return TimeSpan.Zero;
     }
-
-    [LoggerMessage(Message = "the status is incomplete, as the CRD is of an earlier release: slotwise crd --apply")]
-    partial void LogOldDefinition(LogLevel level);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Change}")]
     partial void LogChange(string change);

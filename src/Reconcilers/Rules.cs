@@ -9,6 +9,7 @@ using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.Forming;
+using Slotwise.Reconcilers.Migration;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.PodReplacement;
@@ -50,6 +51,9 @@ public static class Rules
     [
         // First, because everything else needs the Kubernetes objects.
         EnsureObjects.Plan,
+
+        // Early, because the rules below rely on permissions that the servers of old pods lack.
+        MigrateCluster.Plan,
 
         // Runs whatever else is wrong, because pods copied from another cluster never become members.
         ReplaceCopiedPods.Plan,
@@ -96,7 +100,6 @@ public static class Rules
 
         // Before peers learn of a server: without its hostname, they would redirect clients to "?".
         AnnounceServers.PlanHostnames,
-        KeepHostnames.Plan,
 
         // Before CLUSTER MEET, which spreads a new address, and before replicas request a full sync from a new master.
         AnnounceAddresses.Plan,
@@ -150,7 +153,6 @@ public static class Rules
         ReplaceVolumesOfBrokenPods.Plan,
         ReplaceStuckPods.Plan,
         ReplacePodsAfterConfigFix.Plan,
-        ReplaceHungStarts.Plan,
         FreeCapacityForPods.Plan,
 
         // After ReplaceStuckPods, whose message takes precedence if an update introduced the failing sidecar.
@@ -163,7 +165,6 @@ public static class Rules
         ReplaceWrongPortReplicas.Plan,
         RepairRoles.Plan,
         ReplacePodsWithoutModules.Plan,
-        WaitForNewGateScript.Plan,
 
         // After repairs, and before anything disruptive: this restores a cluster-node-timeout that was raised to move a
         // large key, and that delays failure detection.

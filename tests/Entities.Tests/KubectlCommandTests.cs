@@ -8,7 +8,7 @@ public sealed partial class KubectlCommandTests
     static readonly string[] Folders = ["docs", "src", "charts", "config", "samples"];
 
     [Fact]
-    public void Every_command_names_the_group_of_our_kinds()
+    public void Every_command_names_the_group_of_our_kinds_or_the_short_name_rdc()
     {
         var files =
             from folder in Folders
@@ -26,7 +26,7 @@ public sealed partial class KubectlCommandTests
     [Theory]
     [InlineData("kubectl delete rediscluster orders", true)]
     [InlineData("kubectl delete RedisCluster orders", true)]
-    [InlineData("kubectl get rdc", true)]
+    [InlineData("kubectl get rdc", false)]
     [InlineData("kubectl -n shop get pods,redisbackups", true)]
     [InlineData("kubectl explain rediscluster.spec", true)]
     [InlineData("kubectl wait --timeout=5m \\\n    redisrestore/undo", true)]
@@ -49,7 +49,7 @@ public sealed partial class KubectlCommandTests
     /// <summary>With capitals, a kind counts only right after the verb. Further on, it is part of a sentence.</summary>
     [GeneratedRegex(
         @"kubectl(( [a-z]+ Redis(Cluster|Backup|Restore)s?)"
-        + @"|((?!slotwise )[^`\n;|])*?[ ,""'](redis(cluster|backup|restore)s?|rd[cbr]))"
+        + @"|((?!slotwise )[^`\n;|])*?[ ,""'](redis(cluster|backup|restore)s?|rd[br]))"
         + @"(?![\w-]|\.(?!spec|status)[\w{])")]
     private static partial Regex BareKind();
 }

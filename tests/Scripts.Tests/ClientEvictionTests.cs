@@ -25,7 +25,7 @@ public sealed class ClientEvictionTests
         Assert.Matches(@"flags=e .*cmd=client\|list", await cluster.RunShellAsync(pod, "query_own 'CLIENT LIST'"));
         Assert.Matches(Expected, await cluster.RunShellAsync(pod, Commands));
 
-        // The gate and the users of earlier releases lack this permission.
+        // The gate lacks this permission.
         await pod.AskAsync("ACL", "SETUSER", Credentials.OperatorUser, "-client|no-evict");
         Assert.Matches(Expected, await cluster.RunShellAsync(pod, Commands));
     }

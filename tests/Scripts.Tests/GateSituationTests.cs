@@ -19,8 +19,8 @@ public sealed class GateSituationTests
     public async Task The_script_answers_as_the_table_says(string name)
     {
         var (situation, expected) = GateSituations.Find(name);
-        await using var cluster = situation.IsUpgraded
-            ? await ScriptedCluster.FormUpgradedAsync(situation.Config)
+        await using var cluster = situation.HasOldIds
+            ? await ScriptedCluster.FormWithOldIdsAsync(situation.Config)
             : await ScriptedCluster.FormAsync(
                 "dash", "redis", "7.0", situation.Shards, situation.Replicas, situation.Config);
         var pod = cluster[0, situation.IsReplica ? 1 : 0];

@@ -9,7 +9,7 @@ namespace Slotwise.Scripts.Tests;
 /// <summary>What the kubelet is told of a server, with real ones.</summary>
 public sealed class ProbeTests
 {
-    static readonly string[] Probes = ["startup", "readiness", "liveness"];
+    static readonly string[] Probes = ["readiness", "liveness"];
 
     /// <summary>So long that no probe here comes to its end.</summary>
     static readonly TimeSpan Stay = TimeSpan.FromMinutes(1);
@@ -163,7 +163,7 @@ public sealed class ProbeTests
         var before = await cluster[0, 0].CountChildrenAsync();
         for (var time = 0; time < 3; time++)
         {
-            await cluster[0, 0].RunAsync(ConfigMaps.ProbeScript, "startup");
+            await cluster[0, 0].RunAsync(ConfigMaps.ProbeScript, "liveness");
             await cluster[0, 0].RunAsync(ConfigMaps.ProbeScript, "readiness");
         }
 
@@ -240,7 +240,7 @@ public sealed class ProbeTests
         await pod.KillAsync();
         await pod.StartAsync();
         await Eventually.HoldsAsync("it loads", async () => (await pod.AskAsync(ServerCommands.Info("persistence"))).IsLoading ? null : "it does not");
-        Assert.Equal(0, (await pod.RunAsync(ConfigMaps.ProbeScript, "startup")).Code);
+        Assert.Equal(0, (await pod.RunAsync(ConfigMaps.ProbeScript, "liveness")).Code);
         Assert.Equal(0, (await pod.RunAsync(ConfigMaps.ProbeScript, "liveness")).Code);
         Assert.Equal(1, (await pod.RunAsync(ConfigMaps.ProbeScript, "readiness")).Code);
     }

@@ -90,21 +90,16 @@ sealed class ScriptedCluster : IAsyncDisposable
             await cluster.MeetAsync();
         });
 
-    /// <summary>A shard that the second release formed, with its scripts as today's operator migrates them.</summary>
-    public static Task<ScriptedCluster> FormUpgradedAsync((string Name, string Value)[] config) =>
+    /// <summary>A shard whose node IDs name no pod, like those on the volumes of formats 1 and 2.</summary>
+    public static Task<ScriptedCluster> FormWithOldIdsAsync((string Name, string Value)[] config) =>
         MakeAsync(new ScriptedCluster("dash", "redis", "7.0", shards: 1, replicas: 1, config), async cluster =>
         {
-            cluster.Install(ReleasedScripts.CompleteSecond);
+            var gate = ConfigMaps.Scripts.Files[ConfigMaps.GateScript];
+            cluster.InstallGate($"{gate}write_first_table() {{ :; }}\n");
             await cluster.StartPodsAsync();
             await cluster.MeetAsync();
-            cluster.Install(ScriptMigrations.Apply(ReleasedScripts.CompleteSecond, ConfigMaps.Scripts));
+            cluster.InstallGate(gate);
         });
-
-    /// <summary>Gives one pod the files that an operator of the second release writes.</summary>
-    public void RollBack(ScriptedPod pod) => Write(
-        $"{pod.Name}/config",
-        ReleasedScripts.CompleteSecond.Files.Select(file => (file.Key, file.Value))
-            .Append((ConfigMaps.ShardScript, $"replicas=1\ngrace=30\nvolume=no\n{HandoverLimits.Script}\n")));
 
     /// <summary>Has a running server announce a second address, which leads to its pod as a Service does.</summary>
     public async Task GiveServiceAsync(ScriptedPod pod)
@@ -228,11 +223,11 @@ sealed class ScriptedCluster : IAsyncDisposable
         }
     }
 
-    void Install(PodScripts scripts)
+    void InstallGate(string text)
     {
         foreach (var pod in Pods)
         {
-            Write($"{pod.Name}/config", scripts.Files.Select(file => (file.Key, file.Value)));
+            Write($"{pod.Name}/config", [(ConfigMaps.GateScript, text)]);
         }
     }
 

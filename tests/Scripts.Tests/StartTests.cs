@@ -68,9 +68,9 @@ public sealed class StartTests
     }
 
     [Fact]
-    public async Task A_replica_that_gives_up_an_id_of_the_second_release_can_take_over_without_an_operator()
+    public async Task A_replica_that_gives_up_an_old_id_can_take_over_without_an_operator()
     {
-        await using var cluster = await ScriptedCluster.FormUpgradedAsync([("cluster-node-timeout", "5000")]);
+        await using var cluster = await ScriptedCluster.FormWithOldIdsAsync([("cluster-node-timeout", "5000")]);
         var (master, replica) = (cluster[0, 0], cluster[0, 1]);
         var keys = await cluster.WriteAsync(master, 10);
         await replica.KillAsync();
@@ -130,25 +130,12 @@ public sealed class StartTests
     }
 
     [Theory]
-    [InlineData("dash", false)]
-    [InlineData("busybox", false)]
-    [InlineData("dash", true)]
-    [InlineData("busybox", true)]
-    public async Task A_pod_starts_at_home_and_not_as_a_copy_in_another_namespace(string shell, bool isOfEarlierRelease)
+    [InlineData("dash")]
+    [InlineData("busybox")]
+    public async Task A_pod_starts_at_home_and_not_as_a_copy_in_another_namespace(string shell)
     {
         await using var cluster = await ScriptedCluster.StartAsync(shell, "redis", "7.0", shards: 1, replicas: 0);
         var pod = cluster[0, 0];
-        var map = ConfigMaps.Build(cluster.Resource);
-        if (isOfEarlierRelease)
-        {
-            var paragraphs = map.Data![ConfigMaps.StartScript].Split("\n\n");
-            var unguarded = string.Join("\n\n", paragraphs.Where(text => !text.Contains("/etc/hosts")));
-            var data = new Dictionary<string, string>(map.Data) { [ConfigMaps.StartScript] = unguarded };
-            map = new V1ConfigMap { Metadata = new V1ObjectMeta(), Data = data };
-        }
-
-        var stored = ScriptSet.ReadAll(map, ConfigMaps.Scripts).Single();
-        cluster.Write($"{pod.Name}/config", stored.Entries.Select(file => (file.Key, file.Value)));
         await pod.KillAsync();
         await pod.StartAsync();
         await pod.RunsAsync("redis-server");

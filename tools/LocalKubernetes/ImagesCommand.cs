@@ -34,7 +34,7 @@ static class ImagesCommand
         {
             if (result.GetValue(program) is not null && result.GetValue(names) is not [_])
             {
-                result.AddError("--program makes one image: give one name, such as slotwise/slotwise:0.1.0");
+                result.AddError("--program makes one image: give one name, such as slotwise/slotwise:0.2.0");
             }
         });
         command.SetAction((parsed, cancellationToken) => Guard.RunAsync(async () =>

@@ -1,4 +1,4 @@
-{{/* What the operator needs to ask whether pods will be admitted. Values kept from an older chart lack the switch. */}}
+{{/* What the operator needs to ask whether pods will be admitted. */}}
 {{- define "slotwise.admissionRules" }}
 {{- if ne (toString .Values.admissionCheck) "false" }}
   - apiGroups: [""]

@@ -5,11 +5,9 @@
 
 {{/*
 "yes" if the cluster has an older definition than crds/, a different one of the same version, or lacks a new kind.
-`helm template` sees no cluster. An image that is pinned to an earlier release has no newer definition to bring.
+`helm template` sees no cluster.
 */}}
 {{- define "slotwise.definitionIsOutdated" -}}
-{{- $tag := .Values.image.tag | default "" -}}
-{{- $isEarlierImage := and (regexMatch "^v?[0-9]+[.][0-9]+[.][0-9]+$" $tag) (semverCompare (printf "<%s" .Chart.AppVersion) $tag) -}}
 {{- $isInstalled := false -}}
 {{- $isOutdated := false -}}
 {{- range $path, $_ := .Files.Glob "crds/*.yaml" -}}
@@ -24,7 +22,7 @@
     {{- $isOutdated = true -}}
   {{- end -}}
 {{- end -}}
-{{- if and $isInstalled $isOutdated (not $isEarlierImage) }}yes{{ end -}}
+{{- if and $isInstalled $isOutdated }}yes{{ end -}}
 {{- end }}
 
 {{/* Objects of the hook live only while it runs. After a failure the Job stays, for its log. */}}

@@ -1,6 +1,5 @@
 {{/*
 Whether a part of `monitoring` is installed: "true" or nothing. It takes the root, the value's name, and the kind that "auto" looks for.
-After `helm upgrade --reuse-values` from an older chart, all of `monitoring` may be absent.
 */}}
 {{- define "slotwise.monitors" -}}
 {{- $root := index . 0 }}

@@ -1,6 +1,6 @@
 {{/*
 What the operator's pods share with the pod that upgrades the definition.
-`helm upgrade --reuse-values` takes the defaults of the old chart, so every value that 0.1.0 lacked may be absent.
+A value that the user sets to null is absent here, and gets a default.
 */}}
 {{- define "slotwise.pod" -}}
 securityContext:

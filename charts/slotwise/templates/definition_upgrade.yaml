@@ -77,11 +77,9 @@ spec:
       containers:
         - name: slotwise
           {{- include "slotwise.container" . | nindent 10 }}
-          args: [crd]
+          args: [crd, --apply]
+          {{- with .Values.env }}
           env:
-            # Not --apply: the first release's image would refuse that and stop the upgrade. This way it only prints its definition.
-            - {name: SLOTWISE_CRD_APPLY, value: "true"}
-            {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}
-            {{- end }}
+          {{- end }}
 {{- end }}

@@ -31,7 +31,6 @@ spec:
       containers:
         - name: slotwise
           {{- include "slotwise.container" . | nindent 10 }}
-          {{- /* Variables, not options: an earlier image ignores them. */}}
           {{- $env := .Values.env | default list }}
           {{- if include "slotwise.servesMetrics" . }}
           {{- $env = append $env (dict "name" "SLOTWISE_METRICS_PORT" "value" "8443") }}

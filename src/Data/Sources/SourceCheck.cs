@@ -6,7 +6,7 @@ namespace Slotwise.Data.Sources;
 /// <param name="Bytes">The memory of the keys to migrate.</param>
 public sealed record SourceFacts(string Description, long Bytes, IReadOnlyList<string> Warnings)
 {
-    /// <summary>The source's configuration and usage. Null if the check ran in an image of commit f3a98a99.</summary>
+    /// <summary>The source's configuration and usage.</summary>
     public SourceTraits? Traits { get; init; }
 
     /// <summary>Whether clients wrote to the source during the check, and a switchover could not block them.</summary>

@@ -46,7 +46,7 @@ public sealed class KubernetesApiException(HttpStatusCode code, V1Status status,
         || IsUndeclaredField;
 
     // Applying a field that is not in the schema returns 500, although the request is at fault.
-    public bool IsUndeclaredField => Code == HttpStatusCode.InternalServerError
+    bool IsUndeclaredField => Code == HttpStatusCode.InternalServerError
         && Message.Contains("field not declared in schema", StringComparison.Ordinal);
 
     // A patch with a mismatched UID returns 422, whereas a PUT or DELETE returns 409 (seen on 1.36).

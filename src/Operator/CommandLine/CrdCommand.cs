@@ -19,8 +19,7 @@ static class CrdCommand
         var kubernetes = new KubernetesOptions();
         var apply = new Option<bool>("--apply")
         {
-            Description = "Apply them instead, unless newer ones are installed. Or set SLOTWISE_CRD_APPLY=true",
-            DefaultValueFactory = _ => Environment.GetEnvironmentVariable("SLOTWISE_CRD_APPLY") == "true",
+            Description = "Apply them instead, unless newer ones are installed",
         };
         var command = new Command("crd", "Prints the CRDs") { apply };
         kubernetes.AddTo(command);
@@ -64,7 +63,7 @@ static class CrdCommand
         return $"{ours.Metadata.Name} is at version {VersionOf(ours)}\n";
     }
 
-    /// <summary>Returns the CRD's release; 0.0.0 for the first release, which did not annotate it.</summary>
+    /// <summary>Returns the CRD's release; 0.0.0 if it has no such annotation.</summary>
     static Version VersionOf(V1Definition definition) =>
         ResourceKind.Release.Read(definition) ?? new(0, 0, 0);
 }

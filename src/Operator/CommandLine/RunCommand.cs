@@ -10,8 +10,6 @@ namespace Slotwise.Operator.CommandLine;
 static class RunCommand
 {
     const string LogLevelVariable = "SLOTWISE_LOG_LEVEL";
-
-    // The chart sets variables instead of options, because it may run an earlier image that rejects unknown options.
     const string MetricsPortVariable = "SLOTWISE_METRICS_PORT";
     const string MetricsAuthenticationVariable = "SLOTWISE_METRICS_AUTHENTICATION";
 

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Canaries;
+using Slotwise.Reconcilers.Migration;
 using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Addresses;
@@ -24,7 +25,7 @@ public sealed class AddressState
         File = StartAddresses.Of(view.ConfigMap) is var file && file.ClusterUid == seen.ServersUid
             ? file
             : StartAddresses.Of(map: null);
-        IsWanted = view.Spec.AnnouncesServices && ScriptState.Of(view).SupportsServices;
+        IsWanted = view.Spec.AnnouncesServices && !OldPods.NeedHostnames(view);
         Canary = IsWanted && !File.AreAnnounced && view.HadAllSlotsAssigned ? DescribeCanary() : null;
     }
 
@@ -34,10 +35,7 @@ public sealed class AddressState
     /// <summary>Each pod's Service IP, and whether starting servers announce it, as stored in the ConfigMap.</summary>
     public StartAddresses File { get; }
 
-    /// <summary>
-    /// Whether servers should announce their Services' addresses. False while pods of the operator's first release
-    /// remain: their startup check (gate.sh) could start an empty server at a Service address that a replica follows.
-    /// </summary>
+    /// <summary>Whether servers should announce their Services' addresses.</summary>
     public bool IsWanted { get; }
 
     /// <summary>

@@ -18,9 +18,7 @@ static class OtherAutoscalers
         return name is null ? seen : seen with { Usage = seen.Usage with { OtherAutoscaler = name } };
     }
 
-    /// <summary>
-    /// Returns the HPA's name; null if there is none or the request fails, as with an earlier release's RBAC.
-    /// </summary>
+    /// <summary>Returns the HPA's name; null if there is none or the request fails.</summary>
     static async Task<string?> FindAsync(ClusterObservation seen, IKubernetesApi api, TimeProvider time)
     {
         try

@@ -18,8 +18,7 @@ public static class BackupJob
         var task = new JobTask(cluster.Metadata.NamespaceProperty!, cluster.Metadata.Name!, spec.Store)
         {
             ClusterCreatedAt = cluster.Metadata.CreationTimestamp!.Value,
-            Keep = exempt.Pinned is [] ? keep : null,
-            KeepUnpinned = exempt.Pinned is [] ? null : keep,
+            Keep = keep,
             Exemptions = exempt,
             IsPinned = backup.Spec.Pinned == true,
             Remark = seen.MayBeRestoredFrom ? "spec.backup.keep was suspended, as a restore may read from here" : null,
@@ -40,11 +39,8 @@ public static class BackupJob
     /// </summary>
     public static bool IsOutdated(JobRun run, V1Job wanted)
     {
-        // Jobs of an earlier operator (commit f3a98a99) store "true" instead of a hash of their retention settings.
-        var isRetentionChanged = JobAnnotations.RetentionHash.Read(run.Job) == "true"
-            ? !JobAnnotations.RetentionHash.IsOn(wanted)
-            : Differs(JobAnnotations.RetentionHash);
-        return isRetentionChanged || (!run.IsRunning && run.FinishedAt is null && Differs(JobAnnotations.InputHash));
+        return Differs(JobAnnotations.RetentionHash)
+            || (!run.IsRunning && run.FinishedAt is null && Differs(JobAnnotations.InputHash));
 
         bool Differs(Annotation<string> annotation) =>
             annotation.Read(run.Job) is { } hash && hash != annotation.Read(wanted);

@@ -58,11 +58,9 @@ public sealed record RecordCanaries(
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => [];
 
-    /// <remarks>It lists by name, because the role of release 1 does not allow <c>get</c> on RedisClusters.</remarks>
     async Task<bool> IsSpecCurrentAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        var byName = new ListOptions { FieldSelector = $"metadata.name={Resource.Name}" };
-        var live = await api.ListAsync<RedisCluster>(Resource.NamespaceProperty, byName, cancellationToken);
-        return live.Items is [var cluster] && cluster.Metadata.Generation == Resource.Generation;
+        var live = await api.GetAsync<RedisCluster>(Resource.NamespaceProperty, Resource.Name!, cancellationToken);
+        return live.Metadata.Generation == Resource.Generation;
     }
 }

@@ -1,6 +1,7 @@
 using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.Canaries;
 using Slotwise.Reconcilers.Memory;
+using Slotwise.Reconcilers.Migration;
 using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.WriteAccess;
@@ -43,7 +44,7 @@ public sealed class ConfigState
             directives[EvictionPolicy] = "noeviction";
         }
 
-        Wanted = BusProtection.WithoutRedundantOff(directives, Map);
+        Wanted = BusProtection.WithoutRedundantOff(directives);
 
         // The ConfigMap records which directives are startup-only or removed, but read that from the pod templates too.
         // Otherwise deleting the ConfigMap would change the templates, and so replace every pod.
@@ -83,33 +84,12 @@ public sealed class ConfigState
     /// <summary>The maxmemory that the servers should have, in bytes; 0 for no limit.</summary>
     public long MaxMemory => DirectiveValues.ParseBytes(Wanted.GetValueOrDefault(MemoryLimit.Directive) ?? "") ?? 0;
 
-    /// <summary>
-    /// Whether servers keep announcing hostnames: clients need them, or the spec sets its own gateway image, which may
-    /// be a release that needs them.
-    /// </summary>
-    public bool KeepsHostnames => RedisConfig.RedirectsToHostnames(Wanted)
-        || KeepHostnames.AreKept(_view)
-        || _view.Spec is { IsExposed: true, Access.Gateway.Image: not null };
-
-    /// <summary>
-    /// Whether servers must announce hostnames: for clients, or because a pod may run an earlier release's startup
-    /// check (gate.sh), which identifies servers only by hostname.
-    /// </summary>
-    public bool WantsHostnames => KeepsHostnames || ScriptState.Of(_view).NeedHostnames;
+    /// <summary>Whether servers must announce hostnames.</summary>
+    public bool WantsHostnames => RedisConfig.RedirectsToHostnames(Wanted) || OldPods.NeedHostnames(_view);
 
     /// <summary>Whether servers are to redirect clients to hostnames, and do not all do so yet.</summary>
     public bool IsSwitchingToHostnames =>
         RedisConfig.RedirectsToHostnames(Wanted) && !RedisConfig.RedirectsToHostnames(File);
-
-    /// <summary>
-    /// The memory guard's limits that redis.conf, as an earlier operator release wrote it, lacks, and whose default of
-    /// 0 is not recorded. Without that default, a rollback to that release would replace every pod to remove the line
-    /// once it is added.
-    /// </summary>
-    public IEnumerable<string> UnrecordedLimits =>
-        from name in (string[])[MemoryDefaults.ClientsDirective, BusBuffers.Directive]
-        where File?.ContainsKey(name) == false && !Learned.Defaults.ContainsKey(name)
-        select name;
 
     /// <summary>The directives in redis.conf; null if the file does not exist yet.</summary>
     public IReadOnlyDictionary<string, string>? File { get; }
@@ -215,15 +195,12 @@ public sealed class ConfigState
     bool MustNotOverwrite(Member member, string name, string value)
     {
         return FullSyncBlock.DependsOn(member.Server, name)
-            || IsSetByMemoryGuard()
+            || MemoryPolicy.Overrides(_view, member, name, value)
             || LimitSmallServers.Keeps(_view, member.Shard, name)
             || (ComesWithVolumes(name) && member.Pod.LacksVolume)
             || DelaysFullSyncs()
             || (name == ReadOnlyMarker.Directive && KeepsMinReplicas(member, value))
             || FencesFormerMaster();
-
-        bool IsSetByMemoryGuard() => MemoryPolicy.Overrides(_view, member, name, value)
-            && !UnrecordedLimits.Contains(name);
 
         bool DelaysFullSyncs() =>
             name == FullSyncBlock.DelayDirective

@@ -55,22 +55,6 @@ public static class ConfigureRunningServers
             yield break;
         }
 
-        if ((view.Spec.AnnouncesServices || StartAddresses.Of(live).ByPod.Count > 0)
-            && RollbackDirectives.Defaults.Except(config.Learned.Defaults).Any())
-        {
-            var learned = RollbackDirectives.Defaults.Aggregate(
-                config.Learned, (recorded, entry) => recorded.WithDefault(entry.Key, entry.Value));
-            yield return new RecordDirectives(map, learned, "record the defaults that an operator rollback needs");
-            yield break;
-        }
-
-        if (config.UnrecordedLimits.ToList() is [_, ..] limits)
-        {
-            var learned = limits.Aggregate(config.Learned, (recorded, name) => recorded.WithDefault(name, "0"));
-            yield return new RecordDirectives(map, learned, $"record the default of {string.Join(" and ", limits)}");
-            yield break;
-        }
-
         var changes = NewDirectives.Of(view).Changes();
         if (changes.Count > 0)
         {

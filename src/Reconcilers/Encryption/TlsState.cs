@@ -114,22 +114,6 @@ public sealed class TlsState
         && Goal is { } goal
         && !_files.IsValid(goal.Certificate, _view.Observation.At);
 
-    /// <summary>
-    /// Whether the renewal is overdue, and servers will reject the operator once the certificate expires.
-    /// </summary>
-    public bool WillLockOut =>
-        _view.Spec.Tls is { Mode: TlsMode.Required, ClientCertificates: ClientCertificates.Required }
-        && Goal is { } goal
-        && _files.IsValid(goal.Certificate, _view.Observation.At)
-        && !_files.IsValid(goal.Certificate, _view.Observation.At + OverdueWithin);
-
-    /// <summary>
-    /// How close to expiry a renewal counts as overdue: a tenth of the certificate's lifetime, at most a day.
-    /// cert-manager renews with a third left.
-    /// </summary>
-    TimeSpan OverdueWithin =>
-        TimeSpan.FromDays(Math.Min(1, (Certificate?.Until - Certificate?.From)?.TotalDays / 10 ?? 1));
-
     /// <summary>Whether all certificates that servers present or trust come from a generated CA.</summary>
     public bool TrustsOnlyGeneratedRoots => _view.Cache.GetOrCompute(
         nameof(TrustsOnlyGeneratedRoots), string.Join(' ', IdsInUse), () => IdsInUse.All(Stored.IsGenerated));

@@ -43,22 +43,15 @@ public sealed record ElectionLinks(
     {
         try
         {
-            var replies = await SendAsync(ClusterCommands.PendingLinks);
-            if (replies is [{ ErrorCode: "NOPERM" }])
-            {
-                await GuardPermissions.GrantAsync(SendAsync);
-                replies = await SendAsync(ClusterCommands.PendingLinks);
-            }
+            var (query, to) = (ClusterCommands.PendingLinks, server.Server);
+            var replies = (await context.ExecuteAsync(to, _ => null, [query], cancellationToken)).Replies;
 
-            // If a server still rejects the query for its bus links, assume they are up, or it would block handovers.
-            return replies is not [var links] ? null : links.IsError ? [] : ClusterCommands.PendingLinks.Read(links);
+            // If a server rejects the query for its bus links, assume they are up, or it would block handovers.
+            return replies is not [var links] ? null : links.IsError ? [] : query.Read(links);
         }
         catch (RedisException)
         {
             return null;
         }
-
-        async Task<IReadOnlyList<RespValue>?> SendAsync(RedisCommand command) =>
-            (await context.ExecuteAsync(server.Server, _ => null, [command], cancellationToken)).Replies;
     }
 }

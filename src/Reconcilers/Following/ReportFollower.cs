@@ -112,7 +112,6 @@ public static class ReportFollower
         if (!state.IsReportFresh)
         {
             var why = seen.Follower.Problem ?? $"see kubectl logs deployment/{FollowerObjects.NameOf(seen.Key.Name)}";
-            why += follow is { Image: not null, HasChoiceOrUrl: true } ? $"; {FollowerObjects.NewerImageHint}" : "";
             var since = seen.Follower.Deployment?.Metadata.CreationTimestamp ?? seen.At;
             var isUsual = seen.Follower.Problem is null && NormalStartup.IsRecent(seen.At - since);
             var starting = isUsual ? "starting the follower" : $"the follower has not reported yet: {why}";

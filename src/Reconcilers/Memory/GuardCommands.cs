@@ -160,17 +160,9 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
         return kills is [] ? 0 : (await SendAsync(kills)).Count(reply => reply == RespValue.Integer(1));
     }
 
-    /// <summary>Sends a pipeline. On NOPERM, grants the permissions that earlier releases lack, and retries.</summary>
     async Task<IReadOnlyList<RespValue>> SendAsync(RedisCommand[] commands)
     {
         var replies = await Connection.ExecuteAsync(commands, CommandTimeout, CancellationToken.None);
-        if (replies.Any(reply => reply.ErrorCode == "NOPERM"))
-        {
-            await GuardPermissions.GrantAsync(
-                async command => await Connection.ExecuteAsync([command], CommandTimeout, default));
-            replies = await Connection.ExecuteAsync(commands, CommandTimeout, CancellationToken.None);
-        }
-
         return [.. replies.Select(reply => reply.ThrowIfError())];
     }
 

@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers.Migration;
 using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Memory;
@@ -14,8 +15,7 @@ sealed record GuardedServer(ServerReference Server, long? Limit, long? Volume, b
         pod.Reference!,
         ForkHeadroom.LimitOf(pod),
         (long?)VolumeClaims.CapacityOf(view.Observation.ClaimOf(pod.Name))?.Amount,
-        ScriptState.Of(view).Stored.Any(set =>
-            set.Scripts.SupportsKillFork && set.Number == PodTemplates.ScriptSetOf(pod.Pod.Metadata)))
+        !OldPods.CannotKillForks(view, pod))
     {
         IsTerminating = pod.IsTerminating,
     };

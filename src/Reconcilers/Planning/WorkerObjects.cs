@@ -51,7 +51,7 @@ public abstract record RemoveWorker(RedisCluster Cluster, string Name, string Sp
         await LiveObjects.DeleteOwnAsync<V1Deployment>(api, Cluster, Name, cancellationToken);
         if (HasNetworkPolicy)
         {
-            await DeleteNetworkPolicyAsync(api, cancellationToken);
+            await LiveObjects.DeleteOwnAsync<V1NetworkPolicy>(api, Cluster, Name, cancellationToken);
         }
 
         if (HasDisruptionBudget)
@@ -80,17 +80,4 @@ public abstract record RemoveWorker(RedisCluster Cluster, string Name, string Sp
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
         [new(this, ActionKind.Delete, Description, SpecField)];
-
-    async Task DeleteNetworkPolicyAsync(IKubernetesApi api, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await LiveObjects.DeleteOwnAsync<V1NetworkPolicy>(api, Cluster, Name, cancellationToken);
-        }
-        catch (KubernetesApiException error) when (error.IsForbidden)
-        {
-            // An earlier release's RBAC roles forbid deleting the NetworkPolicy. Leaving it is harmless: it selects no
-            // pod, and is deleted with the cluster.
-        }
-    }
 }

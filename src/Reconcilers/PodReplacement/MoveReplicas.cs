@@ -54,8 +54,7 @@ public static class MoveReplicas
     }
 
     /// <summary>Whether the operator may on its own reschedule replicas, to spread them over nodes and zones.</summary>
-    public static bool IsAllowed(ClusterView view) => view.Spec is { Scheduling.Respread: true, Update.Paused: false }
-        && VolumeReplacement.MayReplaceUnprompted(view);
+    public static bool IsAllowed(ClusterView view) => view.Spec is { Scheduling.Respread: true, Update.Paused: false };
 
     /// <summary>Returns the replica moves that would lower the placement risk, the best first.</summary>
     public static List<ReplicaMove> Find(ClusterView view)

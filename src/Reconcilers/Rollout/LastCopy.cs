@@ -100,7 +100,7 @@ static class LastCopy
             "WouldLoseKeys",
             $"replacing {master} ({request.Reason}) would lose its keys: "
             + "it has no replica and no append-only file on a volume. "
-            + "Set spec.replicasPerShard to 1, which can be undone afterwards, or revert the change");
+            + "Set spec.replicasPerShard to 1, which can be undone afterwards, or revert the change if it was yours");
     }
 
     /// <summary>

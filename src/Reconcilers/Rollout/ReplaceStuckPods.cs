@@ -89,10 +89,10 @@ public static class ReplaceStuckPods
     static bool IsFailedCanary(ClusterView view, ShardRollout shard, PodObservation pod)
     {
         var rollout = RolloutState.Of(view);
-        return rollout.Stamps.Of(pod.Pod.Metadata) is { } stamp
+        return PodTemplates.StampOf(pod.Pod.Metadata) is { } stamp
             && !rollout.HasStarted(stamp)
             && view.MasterOf(shard.Shard) is { } master
-            && rollout.Stamps.Of(master.Pod.Pod.Metadata) != stamp;
+            && PodTemplates.StampOf(master.Pod.Pod.Metadata) != stamp;
     }
 
     /// <summary>

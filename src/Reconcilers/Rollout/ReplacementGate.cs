@@ -85,7 +85,8 @@ public static class ReplacementGate
             return RuleResult.Of(new Wait(Updating, why, RequeueDelay));
         }
 
-        var getsDesiredTemplate = shard.LiveStamp == shard.Stamp && shard.Stamps.Of(pod.Pod.Metadata) != shard.Stamp;
+        var getsDesiredTemplate = shard.LiveStamp == shard.Stamp
+            && PodTemplates.StampOf(pod.Pod.Metadata) != shard.Stamp;
         return getsDesiredTemplate && IsTemplateRefused(view, shard)
             ? Await(view, $"{pod.Name} is not replaced ({request.Reason}), as it would get the refused pod template")
             : null;

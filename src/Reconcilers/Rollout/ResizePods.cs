@@ -159,7 +159,7 @@ public static class ResizePods
     /// </summary>
     static PodResize? Find(ClusterView view, RolloutState rollout, ShardRollout shard, PodObservation pod)
     {
-        var (stamp, annotation) = (rollout.Stamps.Of(pod.Pod.Metadata), ResizeAnnotation.Of(pod));
+        var (stamp, annotation) = (PodTemplates.StampOf(pod.Pod.Metadata), ResizeAnnotation.Of(pod));
         var former = DiskRequest.Without(
             (rollout.FindWithTemplate(stamp) ?? shard).Set.Spec!.Template, shard.SharedTemplate);
         var next = new ResizeAnnotation(

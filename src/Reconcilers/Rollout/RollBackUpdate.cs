@@ -133,9 +133,9 @@ public static class RollBackUpdate
     static V1PodTemplateSpec? FindRunningTemplate(ClusterView view, ShardRollout shard) => (
         from master in view.Masters
         where !master.Server.Slots.IsEmpty
-        orderby master.Shard == shard.Shard descending, shard.Stamps.Of(master.Pod.Pod.Metadata) == shard.Stamp
+        orderby master.Shard == shard.Shard descending, PodTemplates.StampOf(master.Pod.Pod.Metadata) == shard.Stamp
         select master.Pod).FirstOrDefault() is { } pod
-        && shard.Stamps.Of(pod.Pod.Metadata) is { } stamp && stamp != shard.Stamp
+        && PodTemplates.StampOf(pod.Pod.Metadata) is { } stamp && stamp != shard.Stamp
         && pod.LacksVolume == (VolumeClaims.TemplateOf(shard.Set) is null)
             ? new() { Metadata = pod.Pod.Metadata, Spec = pod.Pod.Spec }
             : null;
@@ -154,7 +154,7 @@ public static class RollBackUpdate
 
     static RuleResult ReplaceCanaries(ClusterView view, ShardRollout shard) => RuleResult.Join(
         from pod in shard.Pods
-        where shard.Stamps.Of(pod.Pod.Metadata) == shard.Stamp && MayBeCanary(pod)
+        where PodTemplates.StampOf(pod.Pod.Metadata) == shard.Stamp && MayBeCanary(pod)
         where pod is { IsTerminating: false, IsBeingRestored: false }
         select ReplacementGate.Decide(view, new(shard, pod, ReplacementClass.Broken, RestoreTemplate.Reason)
         {

@@ -19,18 +19,14 @@ public sealed class RolloutState
     readonly ILookup<string?, ShardRollout> _byLiveStamp;
     readonly OrderedDictionary<(string? Restart, V1ResourceRequirements? Resources), string> _resizedStamps = [];
 
-    RolloutState(ClusterView view, TemplateStamps stamps, IReadOnlyList<ShardRollout> shards)
+    RolloutState(ClusterView view, IReadOnlyList<ShardRollout> shards)
     {
         _view = view;
-        Stamps = stamps;
         Shards = shards;
         _byIndex = shards.ToLookup(shard => shard.Shard);
         _byLiveStamp = shards.ToLookup(shard => shard.LiveStamp);
-        _byStamp = view.Members.ToLookup(member => stamps.Of(member.Pod.Pod.Metadata));
+        _byStamp = view.Members.ToLookup(member => PodTemplates.StampOf(member.Pod.Pod.Metadata));
     }
-
-    /// <summary>Compares the templates of pods and StatefulSets.</summary>
-    public TemplateStamps Stamps { get; }
 
     /// <summary>
     /// The rolling update's state for each shard that the spec asks for and that has a StatefulSet, and for the
@@ -43,7 +39,7 @@ public sealed class RolloutState
         from shard in _view.SurplusShards
         let set = _view.StatefulSet(shard)
         where set is { Metadata.DeletionTimestamp: null, Spec.Replicas: > 0 } && Find(shard) is null
-        select OfShard(_view, Stamps, shard, set);
+        select OfShard(_view, shard, set);
 
     /// <summary>How many pods are still to be replaced.</summary>
     public int PodsLeft => Shards.Sum(shard => shard.Outdated.Count);
@@ -61,17 +57,16 @@ public sealed class RolloutState
 
     static RolloutState Compute(ClusterView view)
     {
-        var stamps = new TemplateStamps(view.Observation.Objects.StatefulSets.Where(view.IsOurs));
-        return new RolloutState(view, stamps,
+        return new RolloutState(view,
         [
             .. from shard in Enumerable.Range(0, view.Spec.Shards).Union(SurplusUpdates.Find(view))
                let set = view.StatefulSet(shard)
                where set is { Metadata.DeletionTimestamp: null, Spec: not null }
-               select OfShard(view, stamps, shard, set),
+               select OfShard(view, shard, set),
         ]);
     }
 
-    static ShardRollout OfShard(ClusterView view, TemplateStamps stamps, int shard, V1StatefulSet set)
+    static ShardRollout OfShard(ClusterView view, int shard, V1StatefulSet set)
     {
         var cluster = view.Observation.Cluster;
         var live = set.Spec!.Template;
@@ -82,11 +77,12 @@ public sealed class RolloutState
             // Removing the restart annotation must not trigger a restart, so the template keeps its last value.
             var restart = RestartOf(cluster.Metadata) ?? RestartOf(live.Metadata);
             var chosen = view.GetOrCompute(
-                restart is null ? nameof(ChooseExtras) : $"{nameof(ChooseExtras)} {restart}",
-                view => ChooseExtras(view, stamps, restart));
+                restart is null ? nameof(WithScripts) : $"{nameof(WithScripts)} {restart}",
+                view => WithScripts(view, Extras(view, restart)));
             shared = SharedTemplateOf(view, chosen);
             template = shard == 0 ? new(shared) : new(() => PodTemplates.Build(cluster, shard, chosen));
-            isCurrent = stamps.Of(live.Metadata) == stamps.Of(shared.Metadata) && !TemplateDrift.WasEdited(view, set);
+            isCurrent = PodTemplates.StampOf(live.Metadata) == PodTemplates.StampOf(shared.Metadata)
+                && !TemplateDrift.WasEdited(view, set);
         }
 
         var wanted = view.Spec.ServersPerShard;
@@ -96,7 +92,7 @@ public sealed class RolloutState
             [.. pods.Select(pod => VolumeReplacement.Of(view, pod)).OfType<VolumeReplacement>()];
         var needsNewSet = VolumeChange.NeedsNewSet(view, set)
             || (replacements.Count > 0 && VolumeClaims.SizeOf(set) < view.Spec.Storage?.Size);
-        return new ShardRollout(shard, set, stamps, shared, template, isCurrent, pods, lacksPods)
+        return new ShardRollout(shard, set, shared, template, isCurrent, pods, lacksPods)
         {
             VolumeReplacements = replacements,
             RecreateReason = needsNewSet ? VolumeChange.Describe(set, view.Spec.Storage) : null,
@@ -105,21 +101,6 @@ public sealed class RolloutState
             // its keys from the same volume, and need that module again.
             WithLeftoverModules = wanted > 1 ? ModuleState.Of(view).PodsWithLeftovers : [],
         };
-    }
-
-    /// <summary>
-    /// Returns the desired template's inputs that do not come from the spec. Also registers the hash that the
-    /// operator's first release computed for that template, so that pods with that hash count as up to date.
-    /// </summary>
-    static TemplateExtras ChooseExtras(ClusterView view, TemplateStamps stamps, string? restart)
-    {
-        var extras = Extras(view, restart);
-        var former = view.Cache.GetOrCompute(
-            $"{nameof(PodTemplates.FirstReleaseStampFor)} {CacheKeyOf(view, extras)}",
-            extras,
-            () => PodTemplates.FirstReleaseStampFor(view.Observation.Cluster, extras));
-        stamps.Register(former, PodTemplates.StampOf(SharedTemplateOf(view, extras).Metadata)!);
-        return WithScripts(view, stamps, extras);
     }
 
     /// <summary>
@@ -140,13 +121,12 @@ public sealed class RolloutState
         + (extras.Restart == RestartOf(view.Observation.Cluster.Metadata) ? "" : extras.Restart);
 
     /// <summary>Chooses which version of the pod scripts the pods should run, and adds it to the extras.</summary>
-    static TemplateExtras WithScripts(ClusterView view, TemplateStamps stamps, TemplateExtras extras)
+    static TemplateExtras WithScripts(ClusterView view, TemplateExtras extras)
     {
         var scripts = ScriptState.Of(view);
         var stamp = PodTemplates.StampOf(SharedTemplateOf(view, extras).Metadata)!;
-        var number = scripts.Choose(
-            set => scripts.PodsAndTemplates.Any(made => stamps.Of(made) == PodTemplates.WithScriptSet(stamp, set)),
-            needsNewRoots: TlsState.Of(view).WillLockOut);
+        var number = scripts.Choose(set => scripts.PodsAndTemplates.Any(made =>
+            PodTemplates.StampOf(made) == PodTemplates.WithScriptSet(stamp, set)));
         return extras with { ScriptSet = number };
     }
 
@@ -234,7 +214,7 @@ public sealed class RolloutState
     /// the script version, are those currently desired.
     /// </summary>
     public V1PodTemplateSpec TemplateOf(RedisCluster other, int shard) =>
-        PodTemplates.Build(other, shard, WithScripts(_view, Stamps, Extras(_view, RestartOf(other.Metadata))));
+        PodTemplates.Build(other, shard, WithScripts(_view, Extras(_view, RestartOf(other.Metadata))));
 
     static TemplateExtras Extras(ClusterView view, string? restart) =>
         new(restart, ConfigState.Of(view).StartupOnlyLines)

@@ -16,7 +16,6 @@ namespace Slotwise.Reconcilers.Rollout;
 public sealed record ShardRollout(
     int Shard,
     V1StatefulSet Set,
-    TemplateStamps Stamps,
     V1PodTemplateSpec SharedTemplate,
     Lazy<V1PodTemplateSpec> LazyTemplate,
     bool IsTemplateCurrent,
@@ -36,10 +35,10 @@ public sealed record ShardRollout(
     public V1PodTemplateSpec Template => LazyTemplate.Value;
 
     /// <summary>The hash (stamp) of the pod template that the spec asks for.</summary>
-    public string? Stamp { get; } = Stamps.Of(SharedTemplate.Metadata);
+    public string? Stamp { get; } = PodTemplates.StampOf(SharedTemplate.Metadata);
 
     /// <summary>The hash (stamp) of the pod template that the StatefulSet has.</summary>
-    public string? LiveStamp => Stamps.Of(Set.Spec?.Template.Metadata);
+    public string? LiveStamp => PodTemplates.StampOf(Set.Spec?.Template.Metadata);
 
     /// <summary>The pods that are to be replaced, by ordinal.</summary>
     public IReadOnlyList<PodObservation> Outdated =>
@@ -55,7 +54,7 @@ public sealed record ShardRollout(
     /// Whether a shard's rolling update has begun: a pod differs from the StatefulSet's template, even if the spec has
     /// since been reverted.
     /// </summary>
-    public bool HasBegun => Pods.Any(pod => Stamps.Of(pod.Pod.Metadata) != LiveStamp);
+    public bool HasBegun => Pods.Any(pod => PodTemplates.StampOf(pod.Pod.Metadata) != LiveStamp);
 
     /// <summary>Whether the StatefulSet controller has seen the template, and so no longer uses the old one.</summary>
     public bool IsTemplateObserved => Set.Status?.ObservedGeneration >= Set.Metadata.Generation;
@@ -65,7 +64,7 @@ public sealed record ShardRollout(
     /// future pods.
     /// </summary>
     public bool IsCurrent(PodObservation pod) =>
-        Stamps.Of(pod.Pod.Metadata) == Stamp && !WithLeftoverModules.Contains(pod)
+        PodTemplates.StampOf(pod.Pod.Metadata) == Stamp && !WithLeftoverModules.Contains(pod)
         && (ResizeAnnotation.Of(pod)?.TargetStamp is null || PodResize.HasResourcesOf(pod, SharedTemplate));
 
     /// <summary>Whether a pod was created before the update, even if a resize in place has made it current.</summary>
@@ -141,7 +140,11 @@ public static class RolloutReason
             reasons.Add("restart as requested");
         }
 
-        if (PodTemplates.ScriptSetOf(live.Metadata) < PodTemplates.ScriptSetOf(wanted.Metadata))
+        if (PodAnnotations.Format.Read(live.Metadata) != PodAnnotations.Format.Read(wanted.Metadata))
+        {
+            reasons.Add("the operator's upgrade");
+        }
+        else if (PodTemplates.ScriptSetOf(live.Metadata) < PodTemplates.ScriptSetOf(wanted.Metadata))
         {
             reasons.Add("the operator's new scripts");
         }

@@ -32,20 +32,10 @@ public static class TemplateDrift
 
     static string? StampOf(V1StatefulSet set) => PodTemplates.StampOf(set.Spec?.Template.Metadata);
 
-    /// <summary>
-    /// Hashes the template fields that the API models know, as the caches keep no others. Fields that were added to the
-    /// models later are left out, so that hashes recorded by earlier releases stay valid.
-    /// </summary>
+    /// <summary>Hashes the template fields that the API models know, as the caches keep no others.</summary>
     static string HashOf(V1StatefulSet set)
     {
-        var pod = set.Spec!.Template.Spec is not { } spec ? null : spec with
-        {
-            Overhead = null,
-            Resources = null,
-            Containers = [.. spec.Containers.Select(one => one with { ResizePolicy = null })],
-            InitContainers = spec.InitContainers?.Select(one => one with { ResizePolicy = null }).ToList(),
-        };
-        var known = set.Spec.Template with { RawJson = null, Spec = pod };
+        var known = set.Spec!.Template with { RawJson = null };
         return ContentHash.Of(JsonSerializer.SerializeToNode(known, KubernetesJson.Default.V1PodTemplateSpec)!);
     }
 }

@@ -66,8 +66,6 @@ pass_gate() {
     prepare_dataset
     [ -s "$data/nodes.conf" ] || write_first_table
     ! may_be_renamed || rename_node
-    # Without descriptor 9, so that the guard does not hold the volume's lock.
-    (exec 9<&- > /dev/null 2>&1 && guard_rollback) &
 }
 
 # --- which pod a node runs in ---
@@ -107,8 +105,8 @@ write_first_table() {
         && mv "$data/nodes.conf.new" "$data/nodes.conf" || rm -f "$data/nodes.conf.new"
 }
 
-# Whether this node has an id of an earlier release, and nothing depends on that id: the node starts as a replica, and
-# its master serves and knows of no slots here. The master is asked at its address, as its name may still be stale.
+# Whether this node's id does not name its pod, and nothing depends on that id: the node starts as a replica, and its
+# master serves and knows of no slots here. The master is asked at its address, as its name may still be stale.
 may_be_renamed() {
     [ "$hostnames" = no ] && [ -n "$my_id" ] && ! has_telling_id || return 1
     master=$(sed -n 's/.* myself,slave[^ ]* \([0-9a-f]*\) .*/\1/p' "$data/nodes.conf")
@@ -145,40 +143,6 @@ announce_address() {
     # A replica that did not answer may follow the Service. It gets no copy until the operator allows it (CopyHold.cs).
     [ -z "$service_ip" ] || [ "$my_role" != new ] \
         || printf 'repl-diskless-sync%s\n' ' yes' '-max-replicas 0' '-delay 2147483647'
-}
-
-# --- a rollback of the operator ---
-
-# Runs beside the server. An operator of an earlier release writes its own scripts into the pods. Its gate knows servers
-# only by hostnames and pod addresses, and would start an emptied master beside a replica that has the keys. So the
-# first pod that gets these scripts has every server announce both.
-guard_rollback() {
-    set +e
-    while [ -n "$node_mark" ]; do
-        sleep 5
-        kill -0 $$ || return 0
-        node_mark=
-        . "$config/shard.sh"
-    done
-    node_mark=${id_end%????}
-    read_tls
-    until announce_as_released "$POD_IP" "$STABLE_HOST"; do
-        sleep 5
-        kill -0 $$ || return 0
-    done
-    echo 'CLUSTER NODES' | query "$POD_IP" "$data_port" | with_names \
-        | sed -n 's/^\([0-9a-f]*\) \([^ @]*\):[0-9]*@[0-9]*,\([^ ,]\{1,\}\).*/\1 \2 \3/p' > "$run/names"
-    while read -r id address name; do
-        [ "$(echo 'CLUSTER MYID' | query "$address" "$data_port")" != "$id" ] || announce_as_released "$address" "$name"
-    done < "$run/names"
-}
-
-# A server that announces a Service has the address of its pod in replica-announce-ip.
-# usage: announce_as_released ADDRESS HOSTNAME
-announce_as_released() {
-    its_pod=$(echo 'CONFIG GET replica-announce-ip' | query "$1" "$data_port" | grep '^[0-9a-f.:]*$')
-    [ "$(echo "CONFIG SET cluster-announce-hostname $2 cluster-announce-bus-port 0" \
-        "${its_pod:+cluster-announce-ip $its_pod}" | query "$1" "$data_port")" = OK ]
 }
 
 # --- what nodes.conf says of this node ---

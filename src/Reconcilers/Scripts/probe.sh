@@ -6,9 +6,8 @@
 # probe with SECONDS stays for up to that long:
 #   readiness  answers at once if the kubelet has another answer or none, else as soon as the answer changes
 #   liveness   goes on asking a server that does not answer
-# The pods of the first release give no SECONDS, and ask for startup too.
 #
-# usage: probe.sh startup|readiness|liveness [SECONDS]
+# usage: probe.sh readiness|liveness [SECONDS]
 set -eu
 
 . /etc/slotwise/config/query.sh
@@ -256,9 +255,6 @@ is_time_left() {
 }
 
 case "$1" in
-    startup)
-        answers || fail "no answer: $answer"
-        ;;
     liveness)
         until is_alive; do
             is_time_left || fail "no answer: $answer"
@@ -286,7 +282,7 @@ case "$1" in
         [ "$ready" = yes ] || fail "not ready: $problem"
         ;;
     *)
-        echo "usage: probe.sh startup|readiness|liveness [SECONDS]" >&2
+        echo "usage: probe.sh readiness|liveness [SECONDS]" >&2
         exit 2
         ;;
 esac

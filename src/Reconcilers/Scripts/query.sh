@@ -39,12 +39,10 @@ while read -r _ whole_name _; do
 done < /etc/hosts
 
 # Sets $password to the one in use for operator or replication. A user may have edited ROLE-password before servers know
-# the new value. Earlier releases of the operator write no ROLE-login.
+# the new value.
 read_password() {
-    password_file=$credentials/$1-login
-    [ -s "$password_file" ] || password_file=$credentials/$1-password
     # read fails where the last line has no end.
-    read -r password < "$password_file" || [ -n "$password" ]
+    read -r password < "$credentials/$1-login" || [ -n "$password" ]
 }
 
 # Sends the commands from standard input, one a line, and waits for the answers: 3 s by default, because the client

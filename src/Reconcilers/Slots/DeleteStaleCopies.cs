@@ -145,12 +145,6 @@ public sealed record DeleteStaleKeys(MemberReference Holder, string? History, IR
         // One command per key: an importing server rejects a command with several keys if one of them has expired.
         var deletion = await SendAsync(
             batch, slot => keys[slot].SelectMany(key => new[] { Asking, new("UNLINK", key) }), context, token);
-        if (deletion.Replies?.Any(reply => reply.ErrorCode == "NOPERM") == true)
-        {
-            await GuardPermissions.GrantAsync(
-                async command => (await context.ExecuteAsync(Holder.Server, _ => null, [command], token)).Replies);
-        }
-
         int[] slots = [.. keys.SelectMany(slot => slot.Select(_ => slot.Key))];
         return FindObstacle(deletion) ?? new Deletion(slots);
     }

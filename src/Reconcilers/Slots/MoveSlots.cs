@@ -126,14 +126,7 @@ public sealed record MoveSlots(
             return StepOutcome.Skipped(absence);
         }
 
-        try
-        {
-            return await MoveAsync(source, target, replicas.Sides, context, cancellationToken);
-        }
-        catch (RedisServerException e) when (e.Code == "NOPERM")
-        {
-            return await ReloadUsersAsync(source, target, e.Message, cancellationToken);
-        }
+        return await MoveAsync(source, target, replicas.Sides, context, cancellationToken);
     }
 
     public void Project(ProjectedCluster cluster) => cluster.Change(Source, Target, (source, target) =>
@@ -246,7 +239,10 @@ public sealed record MoveSlots(
         var denied = result.Obstacles.FirstOrDefault(obstacle => obstacle.Kind == SlotMoveObstacleKind.NoPermission);
         return denied is null
             ? Explain(result)
-            : await ReloadUsersAsync(move.Source.Session, move.Target.Session, denied.Message, cancellationToken);
+            : StepOutcome.Refused(
+                $"could not {Description}: {denied.Message}; undo changes to the ACL users whose names begin with "
+                + "slotwise-, or restart the pods",
+                "MissingRights");
     }
 
     /// <summary>
@@ -291,25 +287,6 @@ public sealed record MoveSlots(
             // If restoring cluster-node-timeout fails, its old value stays in an annotation for the next reconcile.
             await timeouts.RestoreAsync(all, nodeTimeout, cancellationToken);
         }
-    }
-
-    /// <summary>
-    /// Runs ACL LOAD on both servers, which may have started with the users of an earlier release; the kubelet updates
-    /// the file within a minute. The outcome is a refusal rather than a failure, so that it is retried only once a
-    /// minute: on Redis 7.0, ACL LOAD closes all connections, including those to replicas.
-    /// </summary>
-    async Task<StepOutcome> ReloadUsersAsync(
-        IRedisSession source,
-        IRedisSession target,
-        string refusal,
-        CancellationToken cancellationToken)
-    {
-        await source.ExecuteAsync([ServerCommands.AclLoad], NodeTimeouts.CommandTimeout, cancellationToken);
-        await target.ExecuteAsync([ServerCommands.AclLoad], NodeTimeouts.CommandTimeout, cancellationToken);
-        return StepOutcome.Refused(
-            $"could not {Description}: {refusal}; both servers have been asked to reload their ACL users, "
-            + "which the pods get from the Secret within a minute",
-            "MissingRights");
     }
 
     static bool HasMoved(SlotMoveResult result) => !result.Moved.IsEmpty || !result.Started.IsEmpty || result.Keys > 0;

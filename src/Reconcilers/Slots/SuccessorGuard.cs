@@ -137,20 +137,8 @@ sealed class SuccessorGuard
         }
     }
 
-    async Task<bool> SendIfUnmarkedAsync(RedisCommand command)
-    {
-        var replies = await SendAsync(command);
-        if (replies is [{ ErrorCode: "NOPERM" }])
-        {
-            await GuardPermissions.GrantAsync(SendAsync);
-            replies = await SendAsync(command);
-        }
-
-        return replies is not null;
-
-        async Task<IReadOnlyList<RespValue>?> SendAsync(RedisCommand one) =>
-            (await Context.ExecuteAsync(Successor.Server, [Info], WhyNotPause, [one], default)).Replies;
-    }
+    async Task<bool> SendIfUnmarkedAsync(RedisCommand command) =>
+        await Context.ExecuteAsync(Successor.Server, [Info], WhyNotPause, [command], default) is not string;
 
     string? WhyNotPause(ClusterNodesTable nodes, IReadOnlyList<RespValue> answers)
     {

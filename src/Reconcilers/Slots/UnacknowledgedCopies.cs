@@ -40,10 +40,9 @@ static class UnacknowledgedCopies
             return 0;
         }
 
-        var replies = await GuardPermissions.SendAsync(
-            commands => context.ExecuteAsync(move.Peer.Server, Check, commands, token),
-            [.. keys.SelectMany(key => new[] { Asking, new("UNLINK", key.Name) })]);
-        return replies?.Count(reply => reply == RespValue.Integer(1)) ?? 0;
+        RedisCommand[] deletions = [.. keys.SelectMany(key => new[] { Asking, new("UNLINK", key.Name) })];
+        var answer = await context.ExecuteAsync(move.Peer.Server, Check, deletions, token);
+        return answer.Replies?.Count(reply => reply == RespValue.Integer(1)) ?? 0;
 
         string? Check(ClusterNodesTable nodes) =>
             nodes.Myself is { IsMaster: true } myself && !myself.Slots.Overlaps(move.Slots)

@@ -84,17 +84,12 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
         var clients = ClientUsers.Read(secret);
         var listsUsers = ClientUsers.AreManaged(cluster.Spec, clients)
             || arePasswordsEdited
-            || cluster.Spec.FencesMasters
             || Credentials.OptionalUsers.Any(user => Credentials.CurrentPassword(secret, user.Name) is not null);
         var published = PublishedRoutes.Of(cluster, objects);
         var uid = PodOrigin.FindServersUid(cluster, objects.StatefulSets, labelled);
         var servers = new ServerObserver(redis, uid, endpoints, credentials, config, listsUsers, cancellationToken)
         {
             WantsCounters = cluster.Spec.Autoscaling is not null,
-            NextCredentials = SystemLogin.Read(secret, Credentials.OperatorUser) is { } own
-                && own.Desired != own.Current
-                    ? new RedisCredentials(own.User, own.Desired)
-                    : null,
         };
         var pods = await Task.WhenAll(FindPods(cluster, objects, labelled).Select(servers.QueryAsync));
         var annotations = objects.StatefulSets.SelectMany(MemberAnnotation.ReadAll).ToList();

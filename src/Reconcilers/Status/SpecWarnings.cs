@@ -4,7 +4,7 @@ using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>Warns of spec values that are probably mistakes, but are accepted as in earlier releases.</summary>
+/// <summary>Warns of spec values that are probably mistakes, but are accepted.</summary>
 public static class SpecWarnings
 {
     public static IEnumerable<Condition> Find(ClusterView view)
@@ -36,36 +36,9 @@ public static class SpecWarnings
         }
     }
 
-    /// <summary>
-    /// Returns the warnings about servers that announce hostnames. <c>slotwise plan</c> does not take them from its
-    /// simulated cluster, whose servers always have hostnames.
-    /// </summary>
-    public static IEnumerable<Condition> FindAboutHostnames(ClusterView view)
-    {
-        const string Remedy = "set spec.announce to ServiceAddresses, or to PodAddresses if no client is Lettuce";
-        if (KeepHostnames.AreKept(view))
-        {
-            yield return new(
-                SpecWarning,
-                true,
-                "HostnamesKept",
-                "servers go on announcing hostnames, as a client seems to be Lettuce. StackExchange.Redis with its "
-                + $"defaults then loses replaced pods: {Remedy}");
-        }
-        else if (KeepHostnames.AreBeingDropped(view))
-        {
-            yield return new(
-                SpecWarning,
-                true,
-                "HostnamesEnding",
-                "servers announce hostnames, and new pods will not, unless the operator finds Lettuce "
-                + $"connected at its one-time check. Lettuce with its defaults needs them: {Remedy}");
-        }
-    }
-
     /// <summary>Builds the SpecWarning condition, which is present only while there is a warning.</summary>
     public static IEnumerable<Condition> Build(ClusterView view) =>
-        Find(view).Concat(FindAboutHostnames(view)).ToList() is [var first, ..] all
+        Find(view).ToList() is [var first, ..] all
             ? [first with { Message = Join(all.Select(warning => warning.Message)) }]
             : [];
 

@@ -61,8 +61,6 @@ static class WriteConditions
         {
             _ when state.Next?.Stage != FollowStage.Following => "the cluster is being opened",
             { Phase: >= FollowPhase.Closing } => "a switchover has begun, and the source may refuse writes",
-            { Generation: 0, SyncedAt: not null } when cluster.Spec.Follow?.Image is not null =>
-                "the follower is of an earlier release, which has no preflight: remove or update spec.follow.image",
             _ when !state.IsReportFresh || state.Report!.Generation != cluster.Metadata.Generation =>
                 "the follower has not confirmed the last change of the spec",
             _ => null,

@@ -20,7 +20,7 @@ public static class FirstPassword
 
         var late = delayed.FirstOrDefault(pod => !CredentialsSync.IsSynced(view, pod)) ?? delayed[0];
         var message = $"servers require the password once all pods have it in their files, and {late.Name} does not "
-            + "yet: that takes seconds, or two minutes with an unresponsive server or the scripts of earlier releases";
+            + "yet: that takes seconds, or two minutes with an unresponsive server";
         var wait = new Wait("AwaitingFiles", message, PollInterval) { IsLocal = true };
         return new([.. IsInSecret(view) ? CredentialFiles.Refresh(view, delayed) : []], [wait], []);
     }

@@ -1,7 +1,6 @@
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
-using Slotwise.Reconcilers.WriteAccess;
 
 namespace Slotwise.Reconcilers.Users;
 
@@ -26,16 +25,7 @@ public static class ManageUsers
             return RuleResult.Of(access.Problems);
         }
 
-        // Servers from earlier releases deny the operator ACL LIST. Grant it only if clients' users, a restore, the
-        // gateway, backups or fencing need it. Such a server has no exporter.
         var steps = new List<IStep>();
-        var needsUsers = access.IsManaged || WriteState.Of(view).Current.IsRestoring
-            || view.Spec is { IsExposed: true } or { Backup: not null } or { FencesMasters: true };
-        foreach (var member in view.Members.Where(member => needsUsers && member.Server.DeniesAclList))
-        {
-            steps.Add(new AllowManagingUsers(member.Reference, Credentials.SystemUsers(secret)[0]));
-        }
-
         List<UserChange> changes =
         [
             .. from wanted in access.Users

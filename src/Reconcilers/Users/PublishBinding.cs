@@ -134,7 +134,7 @@ public static class PublishBinding
 
 /// <summary>
 /// Writes a binding Secret. A refusal only causes an event and blocks nothing: the servers do not need the Secret, and
-/// a cluster of an earlier release may have an unrelated Secret of this name, or an exhausted quota.
+/// the namespace may have an unrelated Secret of this name, or an exhausted quota.
 /// </summary>
 public sealed record ApplyBinding(V1Secret Desired, string ClusterUid, string User) : IObjectStep
 {

@@ -32,12 +32,6 @@ public static class ReplacePasswords
             return RuleResult.Nothing;
         }
 
-        // The operator needs ACL permissions to set passwords. ManageUsers grants them only if the spec needs them.
-        var own = Credentials.SystemUsers(view.Observation.CredentialsSecret);
-        var grants = from member in view.Members
-                     where member.Server.DeniesAclList && !UserState.Of(view).IsManaged && !view.Spec.IsExposed
-                     from user in own.Take(1)
-                     select new AllowManagingUsers(member.Reference, user);
         var changes = from member in view.Members
                       let lacking = edited.FindAll(login => Lacks(member, login))
                       where lacking.Count > 0
@@ -53,7 +47,7 @@ public static class ReplacePasswords
                     };
         var isAwaited = edited.Exists(login => login.IsRotating) && IsWritten(view);
         var refreshes = isAwaited ? CredentialFiles.Refresh(view, view.Members.Select(member => member.Pod)) : [];
-        return new([.. grants, .. changes, .. refreshes], [.. waits], []);
+        return new([.. changes, .. refreshes], [.. waits], []);
     }
 
     /// <summary>Returns the users whose password replacement can advance to its next stage now.</summary>

@@ -36,8 +36,6 @@ public sealed class UserState
         OptionalLogins = [.. optional.Select(one => one.NameInSecret).OfType<string>()];
         if (!IsManaged)
         {
-            // Fencing needs ACL permissions that an earlier release did not give the operator, so update its own user.
-            Users = view.Spec.FencesMasters ? [.. Credentials.SystemUsers(secret).Take(1), .. Users] : Users;
             File = ClientUsers.Unrestricted with { Writes = writes };
             return;
         }

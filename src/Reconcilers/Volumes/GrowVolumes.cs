@@ -45,11 +45,6 @@ public static class GrowVolumes
                 steps.Add(change);
             }
 
-            if (RemoveInstanceLabel(view, claim) is { } unlabel)
-            {
-                steps.Add(unlabel);
-            }
-
             if (!isUsed
                 || claim.Status?.Phase != "Bound"
                 || WillBeReplaced(view, podsByClaim[claim.Metadata.Name!].First()))
@@ -136,22 +131,6 @@ public static class GrowVolumes
         return shouldBeOwned
             ? new(claim.Metadata, [.. others, ClusterMetadata.Owner(cluster)], $"delete PVC {name} with the cluster")
             : new(claim.Metadata, [.. others], $"keep PVC {name} when the cluster is deleted");
-    }
-
-    /// <summary>
-    /// Removes the <c>app.kubernetes.io/instance</c> label that the operator's first release put on PVCs, as other
-    /// tools delete PVCs by that label.
-    /// </summary>
-    static ChangeClaim? RemoveInstanceLabel(ClusterView view, V1PersistentVolumeClaim claim)
-    {
-        if (claim.Metadata.Labels?.GetValueOrDefault(RedisClusterLabels.Instance) != view.Observation.Key.Name)
-        {
-            return null;
-        }
-
-        var label = RedisClusterLabels.Instance;
-        var purpose = $"remove the label {label} from PVC {claim.Metadata.Name}, as other tools delete by it";
-        return new ChangeClaim(ObjectReference.Of(claim), Annotations: [], purpose) { LabelsToRemove = [label] };
     }
 
     /// <summary>Formats the PVC's true conditions, such as a file system resize that awaits a pod restart.</summary>

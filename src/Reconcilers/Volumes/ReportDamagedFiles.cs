@@ -74,7 +74,7 @@ public static class ReportDamagedFiles
             return null;
         }
 
-        var (ns, cluster) = view.Observation.Key;
+        var ns = view.Observation.Key.Namespace;
         var problem = $"{pod.Name} does not start, as its {file} is damaged";
         if (view.MasterOf(pod.Shard) is { Server: { HoldsKeys: true, Slots.IsEmpty: false } } master)
         {
@@ -85,18 +85,11 @@ public static class ReportDamagedFiles
                 + $"To copy them, run: {claim}kubectl delete pod {pod.Name} -n {ns}";
         }
 
-        return view.Spec.Storage is not null && HasEarlierScripts(view, pod)
-            ? $"{problem}, and may be the last copy: keep its PVC. To give all pods the scripts that repair it, run: "
-                + $"kubectl annotate rediscluster.redis.slotwise.dev {cluster} -n {ns} --overwrite "
-                + $"{RedisClusterAnnotations.Restart}={pod.Uid}"
-            : $"{problem}, and may be the last copy: delete neither its pod nor its PVC. Its log names what it cannot "
-                + "read, such as a command. To correct that below /data, run: "
-                + $"kubectl debug {pod.Name} -n {ns} -it --copy-to={pod.Name}-repair --same-node "
-                + "--share-processes=false --profile=restricted --container=redis -- sh";
+        return $"{problem}, and may be the last copy: delete neither its pod nor its PVC. Its log names what it cannot "
+            + "read, such as a command. To correct that below /data, run: "
+            + $"kubectl debug {pod.Name} -n {ns} -it --copy-to={pod.Name}-repair --same-node "
+            + "--share-processes=false --profile=restricted --container=redis -- sh";
     }
-
-    static bool HasEarlierScripts(ClusterView view, PodObservation pod) => ScriptState.Of(view).Stored.Any(set =>
-        set.Number == PodTemplates.ScriptSetOf(pod.Pod.Metadata) && set.Scripts.Hash != view.Observation.Scripts.Hash);
 
     static bool WasMaster(ClusterView view, PodObservation pod) =>
         view.MemberAnnotations.Any(annotation => annotation.Pod == pod.Name && annotation.IsMaster);

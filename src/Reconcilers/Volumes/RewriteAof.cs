@@ -25,11 +25,6 @@ public sealed record RewriteAof(ServerReference Server, ObjectReference Pod, Aof
         await Pod.AnnotateAsync<V1Pod>(context.Kubernetes, AofRepair.Annotation.To(Annotation), cancellationToken);
         var answer = await context.ExecuteAsync(
             Server, [Info], FindObstacle, TemporaryPermissions.Wrap(ServerCommands.RewriteAof), cancellationToken);
-        if (answer.Replies is [{ ErrorCode: "NOPERM" }, ..])
-        {
-            answer = await SendAsClientAsync(context, cancellationToken);
-        }
-
         var done = StepOutcome.Done("RewritingAof", $"{Server} rewrites its append-only file, as its volume was full");
         return StepOutcome.Of(answer, $"{Server} does not rewrite its append-only file", done);
     }
@@ -41,23 +36,4 @@ public sealed record RewriteAof(ServerReference Server, ObjectReference Pod, Aof
         { IsAofBehind: true } => $"{Server} has begun a rewrite by itself",
         _ => null,
     };
-
-    /// <summary>
-    /// Sends BGREWRITEAOF with the clients' login, as servers started by the first release deny it to the operator.
-    /// </summary>
-    async Task<Answer> SendAsClientAsync(
-        StepContext context, CancellationToken cancellationToken)
-    {
-        var opened = await context.OpenAsClientAsync(Server, cancellationToken);
-        if (opened.Session is not { } session)
-        {
-            return opened.Reason;
-        }
-
-        await using (session)
-        {
-            RedisCommand[] commands = [ServerCommands.RewriteAof];
-            return new(await session.ExecuteAsync(commands, StepContext.ReplyTimeout, cancellationToken));
-        }
-    }
 }

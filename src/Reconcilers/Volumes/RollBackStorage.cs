@@ -57,7 +57,7 @@ public static class RollBackStorage
     static bool IsStorageToBlame(ClusterView view, ShardRollout shard, PodObservation pod, PodObservation master) =>
         view.Observation.ClaimOf(pod.Name)?.Status?.Phase != "Bound"
         || master.LacksVolume
-        || shard.Stamps.Of(master.Pod.Metadata) == shard.Stamps.Of(pod.Pod.Metadata);
+        || PodTemplates.StampOf(master.Pod.Metadata) == PodTemplates.StampOf(pod.Pod.Metadata);
 
     /// <summary>
     /// Whether a shard has finished the storage change, or a server has ever run on a new volume. That server need not

@@ -40,19 +40,11 @@ public sealed record VolumeReplacement(PodObservation Pod, V1PersistentVolumeCla
         {
             _ when PodAnnotations.Replace.Read(pod.Pod) => DeletionCause.Request,
             null => null,
-            { Metadata.DeletionTimestamp: not null } when !pod.IsReady || MayReplaceUnprompted(view) =>
-                DeletionCause.Deletion,
+            { Metadata.DeletionTimestamp: not null } => DeletionCause.Deletion,
             _ when IsVolumeLost(view.Observation, pod) => DeletionCause.Loss,
             _ when VolumeChange.IsOutdated(view, pod.Shard, claim) => DeletionCause.Storage,
             _ => null,
         };
-
-    /// <summary>
-    /// Whether the operator may replace working pods without being asked to. It may once a pod was scheduled under a
-    /// release that has this feature, as an operator upgrade alone must restart no pod (law 11).
-    /// </summary>
-    public static bool MayReplaceUnprompted(ClusterView view) =>
-        view.Observation.Objects.StatefulSets.Any(ShardAnnotations.Placed.Read);
 
     /// <summary>
     /// Whether no Node is left that can mount the pod's volume. Unreachable and cordoned nodes still count as able to.

@@ -10,9 +10,6 @@ public static class ServerCommands
 
     public static RedisCommand<long> DbSize { get; } = new(Replies.Integer, "DBSIZE");
 
-    /// <summary>Reloads the ACL file. Redis 7.0 then disconnects all users, including replicas.</summary>
-    public static RedisCommand<string> AclLoad { get; } = new(Replies.Status, "ACL", "LOAD");
-
     public static RedisCommand<string> RewriteAof { get; } = new(Replies.Text, "BGREWRITEAOF");
 
     /// <summary>Returns one line per user, in ACL file format.</summary>

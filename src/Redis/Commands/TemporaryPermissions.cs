@@ -1,8 +1,8 @@
 namespace Slotwise.Redis;
 
 /// <summary>
-/// Temporarily grants the operator's user a command that the ACL file cannot allow: servers of an earlier release run
-/// with another file, and a server fails to start if the file names a command of a missing module.
+/// Temporarily grants the operator's user a command that the ACL file does not allow. Some are rarely needed, and a
+/// server fails to start if the file names a command that it does not know, such as that of a missing module.
 /// </summary>
 public static class TemporaryPermissions
 {

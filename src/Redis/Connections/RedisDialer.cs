@@ -114,7 +114,7 @@ static class RedisDialer
             ? new RedisCommand("HELLO", 3)
             : new RedisCommand(["HELLO", 3, "AUTH", credentials.User, credentials.Password, .. naming]);
 
-        // A server set up by an earlier release may reject CLIENT NO-EVICT. The connection still works.
+        // If a server rejects CLIENT NO-EVICT, the connection still works.
         var isOwn = credentials?.User.StartsWith("slotwise-", StringComparison.Ordinal) == true;
         RedisCommand[] handshake =
             options.IsEvictionExempt && isOwn ? [hello, new("CLIENT", "NO-EVICT", "on")] : [hello];

@@ -229,34 +229,17 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
             var all = new ListOptions { Limit = null };
             var clusters = await source.Api.Client.ListAsync<RedisCluster>(ns, all, token);
             var backups = await source.Api.Client.ListAsync<RedisBackup>(ns, all, token);
+            var restores = await source.Api.Client.ListAsync<RedisRestore>(ns, new() { Limit = null }, token);
             return uses with
             {
                 Clusters = [.. uses.Clusters, .. clusters.Items.Select(RecordedDefaults.FillFromStatus)],
                 Backups = [.. uses.Backups, .. backups.Items],
-                Restores = [.. uses.Restores, .. await ListRestoresAsync(ns)],
+                Restores = [.. uses.Restores, .. restores.Items],
             };
         }
         catch (KubernetesApiException error) when (error.IsForbidden)
         {
             return null;
-        }
-    }
-
-    /// <summary>Lists the RedisRestores. The CRDs or RBAC roles of an earlier release lack this kind.</summary>
-    async Task<IReadOnlyList<RedisRestore>> ListRestoresAsync(string? ns)
-    {
-        try
-        {
-            return (await source.Api.Client.ListAsync<RedisRestore>(ns, new() { Limit = null }, token)).Items;
-        }
-        catch (KubernetesApiException error) when (error.IsNotFound)
-        {
-            return [];
-        }
-        catch (KubernetesApiException error) when (error.IsForbidden)
-        {
-            await Console.Error.WriteLineAsync("Warning: you may not list redisrestores, so they were not checked.");
-            return [];
         }
     }
 

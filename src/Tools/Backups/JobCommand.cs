@@ -26,9 +26,15 @@ static class JobCommand
     public static Command Build()
     {
         var command = new Command("job", "Runs a backup or a restore for the operator") { Hidden = true };
-        command.Add(new Option<string>(JobObjects.NewerImageOption));
-        command.Add(new Option<bool>(JobObjects.InPlaceOption));
-        command.Add(new Option<bool>(JobObjects.ExceptOption));
+        var version = new Option<string>(JobObjects.VersionOption);
+        version.Validators.Add(result =>
+        {
+            if (result.GetValueOrDefault<string>() != JobObjects.Version)
+            {
+                result.AddError($"{version.Name} must be {JobObjects.Version}, the version of this image");
+            }
+        });
+        command.Add(version);
         command.Add(ArchiverCommand.Build());
         command.SetAction(async (result, token) =>
         {
@@ -133,8 +139,7 @@ static class JobCommand
         {
             try
             {
-                var keep = task.Keep ?? task.KeepUnpinned;
-                var retention = new Retention(keep?.Last, keep?.Days) { Protection = orders };
+                var retention = new Retention(task.Keep?.Last, task.Keep?.Days) { Protection = orders };
                 return retention.Apply(store, owner, DateTimeOffset.UtcNow, token) is var (since, older, held)
                     ? KeptBackups.Of(KeptBackups.SeriesIdOf(identity, task.Store), since, older) with
                     {

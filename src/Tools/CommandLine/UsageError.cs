@@ -12,7 +12,7 @@ static class UsageError
     {
         var command = result.CommandResult.Command;
 
-        // The operator reads the library's errors in the logs of hidden commands, to detect an image that is too old.
+        // The operator reads the library's errors in the logs of hidden commands, to detect a wrong image.
         // A command group without any argument prints its help.
         var isHidden = PathOf(result).Any(one => one.Hidden);
         var isBareGroup = command.Action is null && result.UnmatchedTokens is [];

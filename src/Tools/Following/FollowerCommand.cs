@@ -44,7 +44,7 @@ static class FollowerCommand
                 return;
             }
 
-            var answer = await AnswerAsync() with { KnowsChoice = true };
+            var answer = await AnswerAsync();
             output.WriteLine(JsonSerializer.Serialize(answer, AnswerJson.Default.PodAnswer));
 
             SourceAddress Source() => ReadSource(task.Follow) with { Choice = choice };
@@ -134,11 +134,7 @@ static class FollowerCommand
 }
 
 /// <summary>The result that a temporary pod returns to the CLI as its last log line. One of the three is set.</summary>
-sealed record PodAnswer(ComparisonResult? Comparison = null, SourceFacts? Facts = null, JobReport? Failure = null)
-{
-    /// <summary>Whether the pod applied the database and key filters. Older images read all of database 0.</summary>
-    public bool KnowsChoice { get; init; }
-}
+sealed record PodAnswer(ComparisonResult? Comparison = null, SourceFacts? Facts = null, JobReport? Failure = null);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(PodAnswer))]

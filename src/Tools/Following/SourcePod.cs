@@ -38,14 +38,6 @@ static class SourcePod
         var answer = lines.LastOrDefault(line => line.StartsWith('{')) is { } last
             ? JsonSerializer.Deserialize(last, AnswerJson.Default.PodAnswer)
             : null;
-        if (task.Follow.HasChoiceOrUrl && answer is { KnowsChoice: false })
-        {
-            throw new UserErrorException($"{image}: {FollowerObjects.NewerImageHint}, or upgrade the operator");
-        }
-
-        var hint = task.Follow is { HasChoiceOrUrl: true, Image: not null }
-            ? $"; {FollowerObjects.NewerImageHint}"
-            : "";
-        return answer ?? throw pod.Error($"has exited without an answer ({lines.FirstOrDefault()}{hint})");
+        return answer ?? throw pod.Error($"has exited without an answer ({lines.FirstOrDefault()})");
     }
 }

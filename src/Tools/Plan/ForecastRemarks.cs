@@ -35,7 +35,7 @@ static class ForecastRemarks
             yield break;
         }
 
-        foreach (var warning in SpecWarnings.Find(last).Concat(SpecWarnings.FindAboutHostnames(first)))
+        foreach (var warning in SpecWarnings.Find(last))
         {
             yield return $"{warning.Message}.";
         }

@@ -105,9 +105,11 @@ sealed class RestoreCommand
         var hasSource = new Option[] { _backup, _id, _time }.Any(option => result.GetResult(option) is not null);
         if (!hasSource && restore.Spec is { Mode: RestoreMode.Missing, DryRun: not true })
         {
-            var isTerminal = !Console.IsInputRedirected && !Console.IsErrorRedirected && !result.GetValue(_yes);
-            await DefaultSourceNotice.ShowAsync(
-                restore.Spec, result.InvocationConfiguration.Error, isTerminal, TimeProvider.System, token);
+            var asks = Confirmation.IsPossible && !Console.IsErrorRedirected && !result.GetValue(_yes);
+            await DefaultSourceQuestion.ConfirmAsync(
+                restore.Spec,
+                result.InvocationConfiguration.Error,
+                asks ? question => Confirmation.AskAsync(question, token) : null);
         }
 
         var run = new RedisRestoreRun(writer, result.InvocationConfiguration.Error, TimeProvider.System)

@@ -6,6 +6,7 @@ namespace Slotwise.EndToEnd.Availability;
 
 /// <summary>Masters whose processes, pods and hosts are gone, under load. Hosts are everybody's, so nothing else runs meanwhile.</summary>
 [Collection(Alone.Name)]
+[Trait("Suite", "Secured")]
 public sealed partial class FailoverTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     /// <summary>The aim is 2 s; other work on the machine may make it longer.</summary>

@@ -7,6 +7,7 @@ namespace Slotwise.EndToEnd.Availability;
 
 /// <summary>Pods are replaced and configuration changes under load, and no application notices.</summary>
 [Collection(OneAtATime.Name)]
+[Trait("Suite", "Secured")]
 public sealed class RollingTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     const int Keys = 5000;

@@ -113,13 +113,12 @@ public sealed class HistoryTests(KubernetesFixture kubernetes) : BackupTest(kube
         await recovered.WaitUntilReadyAsync();
         await AssertAnswersAsync(recovered, "GET", last.Count);
 
-        await ForbidDeletingPoliciesAsync(next);
         await recovered.ChangeAsync("\"backup\": {\"continuous\": null}");
         await EventuallyAsync("the archiver is gone", async () =>
             await next.KubectlAsync("get", "deployments,secrets", "-o", "name") is var names
             && names.Contains("archiver") ? names : null);
         await recovered.WaitUntilShapedAsync(2, 0, Patience);
-        Assert.Contains("archiver", await next.KubectlAsync("get", "networkpolicies", "-o", "name"));
+        Assert.DoesNotContain("archiver", await next.KubectlAsync("get", "networkpolicies", "-o", "name"));
     }
 
     [Fact]
@@ -162,15 +161,6 @@ public sealed class HistoryTests(KubernetesFixture kubernetes) : BackupTest(kube
             $"--from-file=ca.crt={server.Variables["AWS_CA_BUNDLE"]}",
             .. server.Variables.Select(variable => $"--from-literal={variable.Key}={variable.Value}"),
         ]);
-    }
-
-    /// <summary>As in the role of earlier releases.</summary>
-    static async Task ForbidDeletingPoliciesAsync(TestNamespace ns)
-    {
-        var rules = JsonNode.Parse(await ns.KubectlAsync("get", "role/slotwise", "-o", "json"))!["rules"]!.AsArray();
-        var rule = rules.Single(one => $"{one!["resources"]![0]}" == "networkpolicies")!;
-        rule["verbs"]!.AsArray().RemoveAll(verb => $"{verb}" == "delete");
-        await ns.KubectlAsync("patch", "role/slotwise", "--type=merge", "-p", $"{{\"rules\": {rules}}}");
     }
 
     static async Task AssertAnswersAsync(TestCluster cluster, string command, int expected)

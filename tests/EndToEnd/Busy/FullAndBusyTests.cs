@@ -20,8 +20,6 @@ public sealed class FullAndBusyTests(KubernetesFixture kubernetes) : BackupTest(
         await shard.FillAsync("");
         await AssertStalledClientsAreDisconnectedAsync(shard);
 
-        // As on a server that an earlier release has started.
-        await shard.Cluster.AskAllAsync("ACL", "SETUSER", "slotwise-operator", "-client|pause", "-client|list");
         shard.Rate = 20_000;
         await shard.UnderWritesAsync("drain", shard.DrainAsync);
 

@@ -4,6 +4,7 @@ namespace Slotwise.EndToEnd.Clients;
 
 /// <summary>What docs/clients.md promises. <c>make clients</c> runs it, and leaves the figures in dist/clients.md.</summary>
 [Collection(OneAtATime.Name)]
+[Trait("Suite", "Clients")]
 public sealed class ClientEventTests(ClientRun run) : IClassFixture<ClientRun>
 {
     public static MatrixTheoryData<string, string, string> Cases =>

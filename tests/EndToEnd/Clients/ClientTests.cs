@@ -7,6 +7,7 @@ namespace Slotwise.EndToEnd.Clients;
 
 /// <summary>Two of the client libraries that <c>build/clients.sh</c> installs. They verify the root and the name of every server.</summary>
 [Collection(OneAtATime.Name)]
+[Trait("Suite", "Secured")]
 public sealed class ClientTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     const string First = "first 'pass\"word' #1";

@@ -10,6 +10,7 @@ namespace Slotwise.EndToEnd.Clients;
 
 /// <summary>Client libraries that get the cluster's Secret, and no setting. <c>make clients</c> runs them.</summary>
 [Collection(OneAtATime.Name)]
+[Trait("Suite", "Clients")]
 public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     const string AllWritten = "30";

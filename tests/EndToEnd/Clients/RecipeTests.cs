@@ -6,6 +6,7 @@ namespace Slotwise.EndToEnd.Clients;
 
 /// <summary>The code of docs/clients with the recommended ACL rules. <c>make clients</c> runs it.</summary>
 [Collection(OneAtATime.Name)]
+[Trait("Suite", "Clients")]
 public sealed class RecipeTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     /// <summary>Unlike once.lua, it shows when it has run twice.</summary>

@@ -14,6 +14,7 @@ namespace Slotwise.EndToEnd.Clients;
 
 /// <summary>Runs the code of docs/clients against the README's cluster and every sample, with their bindings.</summary>
 [Collection(OneAtATime.Name)]
+[Trait("Suite", "Clients")]
 public sealed class SampleRecipeTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     const string Readme = "README.md";

@@ -44,8 +44,6 @@ public sealed class StaleCopyTests(KubernetesFixture kubernetes) : EndToEndTest(
         await Kubernetes.LocalkubeAsync(["cut", cluster.PodOf(target), "-n", ns.Name, .. peers]);
         await SendAsync(target, $"CLUSTER SETSLOT {slot} NODE {target.Id}", "SET {cart}:kept new", "DEL {cart}:deleted");
 
-        // A server that an earlier release has started does not let the operator delete keys.
-        await SendAsync(successor, "ACL SETUSER slotwise-operator -unlink");
         await cluster.ChangeAsync("\"paused\": false");
         await EventuallyAsync("the replica is elected", async () =>
             (await cluster.AskAsync(successor.Ip, "ROLE")).StartsWith("master", StringComparison.Ordinal) ? null : "no");

@@ -203,7 +203,7 @@ sealed class SpecChanges(Random random, string operatorImage)
                 'firstLoadBalancerPort':7000}
                 """),
             Valid("'access':null")),
-        new(Low, Invalid("'access':{'type':'NodePort','announceHostname':'old.shop.invalid'}")),
+        new(Low, Invalid("'access':{'type':'NodePort','hostname':'Not A Name'}")),
     ];
 
     IEnumerable<SpecChange> OfBackups() =>

@@ -4,6 +4,7 @@ using Slotwise.Entities.Tests;
 
 namespace Slotwise.EndToEnd.Releases;
 
+[Trait("Suite", "Release")]
 public sealed class ArtifactTests(KubernetesFixture kubernetes) : ReleaseTest(kubernetes)
 {
     [Theory]

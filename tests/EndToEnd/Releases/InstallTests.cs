@@ -2,6 +2,7 @@ using Slotwise.EndToEnd.Clusters;
 
 namespace Slotwise.EndToEnd.Releases;
 
+[Trait("Suite", "Release")]
 public sealed class InstallTests(KubernetesFixture kubernetes) : ReleaseTest(kubernetes)
 {
     [Fact]

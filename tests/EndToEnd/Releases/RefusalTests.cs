@@ -2,6 +2,7 @@ using Slotwise.EndToEnd.Clusters;
 
 namespace Slotwise.EndToEnd.Releases;
 
+[Trait("Suite", "Release")]
 public sealed class RefusalTests(KubernetesFixture kubernetes) : ReleaseTest(kubernetes)
 {
     const string Clone = "git clone --quiet $ROOT . 2> /dev/null";

@@ -37,8 +37,6 @@ public sealed class LostSourceTests(KubernetesFixture kubernetes) : EndToEndTest
                 new RedisCommand(["MSET", .. batch.SelectMany(key => (RedisArgument[])[$"{Tag}{key}", Start])]));
         }
 
-        // As on a server that an earlier release has started.
-        await replica.ExecuteAsync(new RedisCommand("ACL", "SETUSER", "slotwise-operator", "-client|pause"));
         await cluster.ChangeAsync("\"shards\": 2");
         await EventuallyAsync("keys move", async () =>
             await source.ExecuteAsync(ServerCommands.DbSize) < Keys - Batch ? null : "none has left");

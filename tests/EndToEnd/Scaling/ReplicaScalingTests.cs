@@ -5,6 +5,7 @@ namespace Slotwise.EndToEnd.Scaling;
 
 /// <summary>Replicas come and go; a master among those that go hands over first (law 2).</summary>
 [Collection(OneAtATime.Name)]
+[Trait("Suite", "Secured")]
 public sealed class ReplicaScalingTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     [Fact]

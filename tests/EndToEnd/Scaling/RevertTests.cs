@@ -5,6 +5,7 @@ namespace Slotwise.EndToEnd.Scaling;
 
 /// <summary>Whoever changes his mind while slots move gets what he asked for last (law 8).</summary>
 [Collection(OneAtATime.Name)]
+[Trait("Suite", "Secured")]
 public sealed class RevertTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     const int Keys = 30_000;

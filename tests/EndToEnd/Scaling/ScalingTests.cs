@@ -6,6 +6,7 @@ namespace Slotwise.EndToEnd.Scaling;
 
 /// <summary>The reason for this operator: a cluster changes its shape under full load, and no application notices. With redis 7.0 the smoke test and <see cref="RevertTests"/> do it.</summary>
 [Collection(OneAtATime.Name)]
+[Trait("Suite", "Secured")]
 public sealed class ScalingTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     const int Keys = 30_000;

@@ -82,7 +82,6 @@ static class RuleCases
         ("metrics-port", "orders", """{"metrics":{"enabled":true,"port":29999}}""", "spec.metrics.port"),
         ("access-source-ranges", "orders", """{"access":{"type":"NodePort","loadBalancerSourceRanges":["203.0.113.0/24"]}}""", "spec.access.loadBalancerSourceRanges"),
         ("access-endpoint-type", "orders", """{"access":{"type":"NodePort"},"config":{"cluster-preferred-endpoint-type":"unknown-endpoint"}}""", "spec.config.cluster-preferred-endpoint-type"),
-        ("access-former-hostname", "orders", """{"access":{"type":"NodePort","announceHostname":"redis.example.com"}}""", "spec.access.announceHostname"),
     ];
 
     public static IReadOnlyList<(string Name, string Spec)> Sound { get; } =
@@ -102,7 +101,7 @@ static class RuleCases
         ("orders", """{"config":{"save":"","client-output-buffer-limit":"replica 0 0 0","maxmemory":"1gb","import-mode":"no","portability":1}}"""),
         ("orders", """{"auth":{"enabled":true,"passwordSecret":{"name":"x"},"gracePeriod":"1h30m"}}"""),
         ("orders", """{"users":[{"name":"app","passwordSecrets":[{"name":"x"},{"name":"x","key":"old"}],"rules":"~on:* ~#* &> +@read -get (~y +@write)\n"},{"name":"mydefault","passwordSecrets":[{"name":"x"}]}]}"""),
-        ("orders", """{"auth":{"enabled":false},"users":[],"metrics":{"enabled":false},"access":{"type":"Internal","announceHostname":"Any Text"}}"""),
+        ("orders", """{"auth":{"enabled":false},"users":[],"metrics":{"enabled":false},"access":{"type":"Internal"}}"""),
         ("orders", """{"access":{"type":"LoadBalancer","hostname":"{pod}.redis.example.com","loadBalancerSourceRanges":["203.0.113.0/24"],"gateway":{"replicas":3}}}"""),
         ("orders", """{"tls":{"certManager":{"name":"ca","kind":"AWSPCAIssuer","group":"awspca.cert-manager.io"}}}"""),
         ("orders", """{"tls":{"certManager":{"name":"ca"},"caSecret":{"name":"root"}}}"""),

@@ -3,6 +3,7 @@ using Slotwise.Testing;
 
 namespace Slotwise.Operator.Tests.CommandLine;
 
+[Trait("Needs", "Linux")]
 public sealed class CommandLineTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using Slotwise.Testing;
 
 namespace Slotwise.Operator.Tests.CommandLine;
 
+[Trait("Needs", "Linux")]
 public sealed class ExitTests
 {
     /// <summary>Kestrel would wait 30 s for the rest of a request.</summary>

@@ -6,6 +6,7 @@ using Slotwise.Testing;
 namespace Slotwise.Operator.Tests.CommandLine;
 
 /// <summary>One web server serves the probes and the metrics, each on its own port.</summary>
+[Trait("Needs", "Linux")]
 public sealed class PortTests
 {
     static readonly HttpClient Http = new();

@@ -6,6 +6,7 @@ using Slotwise.Testing;
 
 namespace Slotwise.Operator.Tests.CommandLine;
 
+[Trait("Needs", "Linux")]
 public sealed class RunCommandTests
 {
     static readonly HttpClient Http = new();

@@ -1,6 +1,7 @@
 namespace Slotwise.Operator.Tests.Development;
 
 /// <summary>The way to the demo for an ordinary user. Docker and kind are stand-ins whose state is files.</summary>
+[Trait("Needs", "Linux")]
 public sealed class RootlessDemoTests
 {
     const string Docker = """

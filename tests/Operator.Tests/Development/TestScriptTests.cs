@@ -3,6 +3,7 @@ using Slotwise.Entities.Tests;
 namespace Slotwise.Operator.Tests.Development;
 
 /// <summary>build/test.sh, with two suites whose programs only note that they ran.</summary>
+[Trait("Needs", "Linux")]
 public sealed class TestScriptTests
 {
     const string Program = """

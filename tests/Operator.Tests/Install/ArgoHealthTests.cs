@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Slotwise.Operator.Tests.Install;
 
+[Trait("Needs", "Linux")]
 public sealed class ArgoHealthTests
 {
     /// <summary>A condition is given as TYPE=STATUS:REASON, which is its message too.</summary>

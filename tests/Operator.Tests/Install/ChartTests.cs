@@ -6,6 +6,7 @@ using Slotwise.Kubernetes.Json;
 namespace Slotwise.Operator.Tests.Install;
 
 /// <summary>The chart installs what config/ does, and every value does what its description says.</summary>
+[Trait("Needs", "Linux")]
 public sealed class ChartTests
 {
     const string Digest = "sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
@@ -174,31 +175,6 @@ public sealed class ChartTests
 
         Assert.Contains("schema", result.Errors, StringComparison.Ordinal);
         Assert.Contains(name, result.Errors, StringComparison.Ordinal);
-    }
-
-    /// <summary><c>helm upgrade --reuse-values</c> renders the new templates with the defaults of the old chart.</summary>
-    [Fact]
-    public async Task The_defaults_of_the_first_release_give_the_same_objects()
-    {
-        var copy = Directory.CreateTempSubdirectory("slotwise-chart-");
-        try
-        {
-            copy.CreateSubdirectory("templates");
-            foreach (var file in Directory.GetFiles(RenderedChart.Folder).Concat(Directory.GetFiles(Path.Combine(RenderedChart.Folder, "templates"))))
-            {
-                File.Copy(file, Path.Combine(copy.FullName, Path.GetRelativePath(RenderedChart.Folder, file)));
-            }
-
-            await File.WriteAllTextAsync(Path.Combine(copy.FullName, "values.yaml"), Repository.Read("tests/EndToEnd/Install/version-1/values.yaml"));
-
-            Assert.Equal(
-                (await RenderedChart.WithAsync("replicas: 2")).Objects.Select(obj => obj.ToJsonString()),
-                (await RenderedChart.WithAsync("replicas: 2", copy.FullName)).Objects.Select(obj => obj.ToJsonString()));
-        }
-        finally
-        {
-            copy.Delete(recursive: true);
-        }
     }
 
     static void Same(JsonNode? expected, JsonNode? actual)

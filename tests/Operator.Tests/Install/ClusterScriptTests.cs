@@ -4,6 +4,7 @@ using Slotwise.Entities.Tests;
 namespace Slotwise.Operator.Tests.Install;
 
 /// <summary><c>make demo</c>, <c>make cluster</c> and <c>make cluster-down</c> refuse bad input in one line, before they install, start or remove anything.</summary>
+[Trait("Needs", "Linux")]
 public sealed class ClusterScriptTests
 {
     [Theory]

@@ -9,6 +9,7 @@ using Slotwise.Testing;
 namespace Slotwise.Operator.Tests.Install;
 
 /// <summary>The program takes every argument that the manifests and the chart give it.</summary>
+[Trait("Needs", "Linux")]
 public sealed class FlagsTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using Slotwise.Entities.Tests;
 namespace Slotwise.Operator.Tests.Install;
 
 /// <summary>The image is built from the projects that the program refers to, and from no other.</summary>
+[Trait("Needs", "Linux")]
 public sealed class ImageTests
 {
     static readonly string[] Lines = Repository.Read("Dockerfile").Split('\n');

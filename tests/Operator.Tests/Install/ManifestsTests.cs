@@ -6,6 +6,7 @@ using Slotwise.Kubernetes.Json;
 namespace Slotwise.Operator.Tests.Install;
 
 /// <summary>The files in config/ fit each other and the program.</summary>
+[Trait("Needs", "Linux")]
 public sealed class ManifestsTests
 {
     static readonly string Version = typeof(ManifestsTests).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0];

@@ -8,6 +8,7 @@ namespace Slotwise.Operator.Tests.Install;
 /// The roles grant what the code uses: less would break it, more would be a gift to whoever takes its token. Their rules are generated from
 /// <see cref="OperatorRights"/>: <c>make manifests</c> runs this with <c>UPDATE_GOLDEN=1</c>.
 /// </summary>
+[Trait("Needs", "Linux")]
 public sealed partial class RightsTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using Slotwise.Kubernetes.Json;
 namespace Slotwise.Operator.Tests.Monitoring;
 
 /// <summary>The alerts fire when they should, and each has its runbook.</summary>
+[Trait("Needs", "Linux")]
 public sealed class AlertTests
 {
     const string Rules = "charts/slotwise/monitoring/rules.yaml";

@@ -5,6 +5,7 @@ using Slotwise.Entities.Tests;
 namespace Slotwise.Operator.Tests.Monitoring;
 
 /// <summary>What an edit or an export from Grafana easily breaks. The end-to-end test runs the queries.</summary>
+[Trait("Needs", "Linux")]
 public sealed class DashboardTests
 {
     public static TheoryData<string> Uids => ["slotwise-fleet", "slotwise-cluster"];

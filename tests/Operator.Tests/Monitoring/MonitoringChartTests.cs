@@ -7,6 +7,7 @@ using Slotwise.Operator.Tests.Install;
 namespace Slotwise.Operator.Tests.Monitoring;
 
 /// <summary>What the chart makes of <c>monitoring</c>.</summary>
+[Trait("Needs", "Linux")]
 public sealed class MonitoringChartTests
 {
     const string Everything = "ConfigMap PodMonitor PrometheusRule Secret ServiceMonitor";

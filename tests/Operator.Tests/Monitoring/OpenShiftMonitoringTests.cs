@@ -8,6 +8,7 @@ using Slotwise.Operator.Tests.Install;
 namespace Slotwise.Operator.Tests.Monitoring;
 
 /// <summary>The chart under a Prometheus that confines every monitor and rule to its own namespace.</summary>
+[Trait("Needs", "Linux")]
 public sealed class OpenShiftMonitoringTests
 {
     const string Home = "system";

@@ -12,6 +12,7 @@ using Slotwise.Testing;
 namespace Slotwise.Operator.Tests.Telemetry;
 
 /// <summary>Meters belong to the process, so no other class may start the operator's telemetry in it.</summary>
+[Trait("Needs", "Linux")]
 public sealed class ClusterMetricsTests : IAsyncLifetime
 {
     const string Orders = "namespace=\"shop\",rediscluster=\"orders\"";

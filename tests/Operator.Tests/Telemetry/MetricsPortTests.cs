@@ -4,6 +4,7 @@ using Slotwise.Testing;
 
 namespace Slotwise.Operator.Tests.Telemetry;
 
+[Trait("Needs", "Linux")]
 public sealed class MetricsPortTests
 {
     const string TokenReviews = "/apis/authentication.k8s.io/v1/tokenreviews";

@@ -8,6 +8,7 @@ using Slotwise.Operator.Trimming;
 
 namespace Slotwise.Operator.Tests.Trimming;
 
+[Trait("Needs", "Linux")]
 public sealed class LibraryModelsTests
 {
     [Fact]

@@ -172,7 +172,6 @@ public sealed class ArchiverTests
 
         var containers = JobObjects.Build(cluster, cluster, task, new(), false).Spec!.Template!.Spec!.Containers;
 
-        Assert.Contains($"{JobObjects.NewerImageOption}=restoreFrom.time", containers[0].Args!);
         Assert.Equal(cluster.Spec.Image, containers[1].Image);
         Assert.Equal(3L << 30, RedisConfig.MemoryLimit(containers[1].Resources));
     }

@@ -82,22 +82,6 @@ public sealed class ClusterJobTests
         static string? ResultOf(Given given) => RestoreState.Of(given.Build()).Result?.Reason;
     }
 
-    [Fact]
-    public void A_choice_reaches_the_Job_and_stops_an_image_that_would_ignore_it()
-    {
-        Assert.Equal(["job"], ArgumentsOf(source => source));
-        Assert.EndsWith("=restoreFrom.database", ArgumentsOf(source => source with { Database = 0 })[1]);
-        Assert.EndsWith("=restoreFrom.keys", ArgumentsOf(source => source with { Keys = ["a*"] })[1]);
-        Assert.EndsWith("IfNoBackup", ArgumentsOf(source => source with { StartEmptyIfNoBackup = true })[1]);
-
-        static IReadOnlyList<string> ArgumentsOf(Func<RedisClusterRestore, RedisClusterRestore> change)
-        {
-            var view = Closed(isHalf: true).Wants(spec => spec with { RestoreFrom = change(spec.RestoreFrom!) });
-            var steps = RestoreCluster.Plan(view.Build(), isSettled: true).Steps;
-            return Assert.Single(steps.OfType<CreateOnce<V1Job>>()).Desired.Spec!.Template!.Spec!.Containers[0].Args!;
-        }
-    }
-
     [Theory]
     [InlineData("backups")]
     [InlineData("own")]

@@ -56,32 +56,20 @@ public sealed class CompanyJobTests
 
     [Theory]
     [InlineData(
-        "s3: {bucket: b, credentialsSecret: {name: s}}",
-        "AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN?",
-        null)]
+        "s3: {bucket: b, credentialsSecret: {name: s}}", "AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN?")]
     [InlineData(
         "s3: {bucket: b, credentialsSecret: {name: s, accessKeyIdKey: a, secretAccessKeyKey: b, sessionTokenKey: c}}",
-        "a b c",
-        "s3.credentialsSecret")]
-    [InlineData(
-        "azure: {container: c, credentialsSecret: {name: s, connectionStringKey: a}}", "a", "azure.credentialsSecret")]
-    [InlineData("azure: {container: c, endpoint: 'https://blob.example'}", "", "azure.endpoint")]
-    [InlineData("s3: {bucket: b, kmsKeyId: k}", "", "s3.kmsKeyId")]
-    [InlineData("s3: {bucket: b, serverSideEncryption: AES256}", "", "s3.serverSideEncryption")]
-    public void A_Job_gets_the_keys_of_its_Secret_and_an_old_image_ignores_no_field(
-        string store, string keys, string? newField)
+        "a b c")]
+    [InlineData("azure: {container: c, credentialsSecret: {name: s, connectionStringKey: a}}", "a")]
+    [InlineData("azure: {container: c, endpoint: 'https://blob.example'}", "")]
+    public void A_Job_gets_the_keys_of_its_Secret(string store, string keys)
     {
         var pod = PodOf(ClusterWith($"backup: {{store: {{{store}}}}}"));
 
         var container = pod.Spec!.Containers[0];
         var sources = container.Env!.Skip(1).Select(one => one.ValueFrom!.SecretKeyRef!);
         Assert.Equal(keys, string.Join(' ', sources.Select(one => one.Key + (one.Optional == true ? "?" : ""))));
-        Assert.Equal(newField == "azure.endpoint", pod.Metadata!.Labels!.ContainsKey("azure.workload.identity/use"));
-        Assert.Empty(JobCommand.Build().Parse([.. container.Args!.Skip(1)]).Errors);
-        var ofOldImage = new System.CommandLine.Command("job").Parse([.. container.Args!.Skip(1)]).Errors;
-        var failed = Ended(1, string.Concat(ofOldImage.Select(error => error.Message)));
-        var run = new JobRun(new() { Metadata = new() }, [failed]);
-        Assert.Equal(newField is not null, run.Problem.Contains($"too old for {newField}"));
+        Assert.Equal(store.Contains("endpoint"), pod.Metadata!.Labels!.ContainsKey("azure.workload.identity/use"));
     }
 
     [Theory]

@@ -67,7 +67,7 @@ public sealed class RealServerProperties
             {
                 taken++;
                 await File.WriteAllTextAsync(file, $"{ClientUsers.Unrestricted.Users[0].Line}\n{user.Line}\n");
-                var loaded = (await SurviveAsync(connection, rules, ServerCommands.AclLoad))[0];
+                var loaded = (await SurviveAsync(connection, rules, new RedisCommand("ACL", "LOAD")))[0];
                 Assert.False(loaded.IsError, $"a server takes {rules}, and would not start with it: {loaded}");
             }
         }

@@ -20,12 +20,12 @@ public sealed class RecordStateTests
         {
             "the cluster is whole for the first time",
             Given.Cluster(1).NeverFormed(),
-            "formed; members orders-0-0 on host-0 master, orders-0-1 on host-1 in-sync; placed; seen-template"
+            "formed; members orders-0-0 on host-0 master, orders-0-1 on host-1 in-sync; seen-template"
         },
         {
             "the cluster is forming, and only its master has slots",
             Given.Cluster(1).NeverFormed().Server("orders-0-0", master => master.Slots = SlotSet.Of(1)),
-            "members orders-0-0 on host-0 master; placed; seen-template"
+            "members orders-0-0 on host-0 master; seen-template"
         },
         {
             "the StatefulSet belongs to an earlier cluster of the same name",
@@ -35,17 +35,6 @@ public sealed class RecordStateTests
             "the pod template was applied for the first time",
             Given.Cluster(1).Noted(0, ShardAnnotations.SeenTemplate.Name, null),
             "seen-template"
-        },
-        {
-            "no pod has a stamp of the first release any more",
-            Given.Cluster(1).Noted(0, ShardAnnotations.FormerStamp.Name, "former stamp"),
-            "no former-stamp"
-        },
-        {
-            "a pod still has a stamp of the first release",
-            Given.Cluster(1)
-                .Noted(0, ShardAnnotations.FormerStamp.Name, "former stamp")
-                .Pod("orders-0-0", pod => WithStamp(pod, "former"))
         },
 
         // where nodes run
@@ -198,15 +187,6 @@ public sealed class RecordStateTests
 
     static Given Ended() =>
         Given.Cluster(1).Ended("orders-0-1").Server("orders-0-1", replica => replica.IsTerminating = true);
-
-    static PodObservation WithStamp(PodObservation pod, string stamp)
-    {
-        var annotations = new SortedDictionary<string, string>(StringComparer.Ordinal)
-        {
-            [PodAnnotations.TemplateStamp.Name] = stamp,
-        };
-        return pod with { Pod = pod.Pod with { Metadata = pod.Pod.Metadata with { Annotations = annotations } } };
-    }
 
     static ClusterObservation OfEarlierCluster(ClusterObservation observation) => observation with
     {

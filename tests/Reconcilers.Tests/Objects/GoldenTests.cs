@@ -15,10 +15,9 @@ namespace Slotwise.Reconcilers.Tests.Objects;
 /// </summary>
 public sealed class GoldenTests
 {
-    public static TheoryData<string> Cases => ["plain", "full"];
-
     [Theory]
-    [MemberData(nameof(Cases))]
+    [InlineData("plain")]
+    [InlineData("full")]
     [InlineData("metrics")]
     public void Objects_are_as_they_were(string name)
     {
@@ -45,40 +44,6 @@ public sealed class GoldenTests
         }
 
         Assert.Equal(File.ReadAllText(path), text);
-    }
-
-    /// <summary>
-    /// The files of a version never change: users have such StatefulSets, and an upgrade of the operator must not
-    /// replace their pods.
-    /// </summary>
-    [Theory]
-    [MemberData(nameof(Cases))]
-    public void StatefulSets_of_earlier_versions_can_still_be_made_and_have_the_same_stamp(string name)
-    {
-        var newest = StatefulSets.Build(Cluster(name), 1);
-        var instance = newest.Metadata.Labels![RedisClusterLabels.Instance];
-        var first = newest with
-        {
-            Spec = newest.Spec! with
-            {
-                Template = TemplateVersions.ToFirstVersion(newest.Spec.Template),
-                VolumeClaimTemplates =
-                    newest.Spec.VolumeClaimTemplates?.Select(claim => WithInstance(claim, instance)).ToList(),
-            },
-        };
-
-        Assert.Equal(File.ReadAllText(GoldenPath($"version-1/{name}.yaml")), KubernetesYaml.Write(ToJson(first)));
-        Assert.NotEqual(KubernetesYaml.Write(ToJson(newest)), KubernetesYaml.Write(ToJson(first)));
-    }
-
-    /// <summary>In the first version claims had this label, too.</summary>
-    static V1PersistentVolumeClaim WithInstance(V1PersistentVolumeClaim claim, string instance)
-    {
-        var labels = new SortedDictionary<string, string>(claim.Metadata.Labels!.ToDictionary(), StringComparer.Ordinal)
-        {
-            [RedisClusterLabels.Instance] = instance,
-        };
-        return claim with { Metadata = claim.Metadata with { Labels = labels } };
     }
 
     [Fact]

@@ -60,10 +60,6 @@ public sealed class RightsTests : IDisposable
         var restore = ServerCommands.FunctionRestore(ServerCommands.FunctionDump.Read(replies[^1]));
         var restored = await taker.ExecuteAsync([restore], TimeSpan.FromSeconds(5), default);
         Assert.Equal(RespValue.Ok, restored[0]);
-
-        // Last, because Redis 7.0 answers it and then disconnects all clients.
-        var loaded = await giver.ExecuteAsync([ServerCommands.AclLoad], TimeSpan.FromSeconds(5), default);
-        Assert.Equal(RespValue.Ok, Assert.Single(loaded));
     }
 
     [Theory]

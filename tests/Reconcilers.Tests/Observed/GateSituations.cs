@@ -125,25 +125,24 @@ static class GateSituations
                 new(null, null) { Failures = GateAnswer.MostStarts }),
 
             ["service: a new node is at the master's address"] = (NewAtService, new(ForFollower, null)),
-            ["service: the same after an upgrade"] = (NewAtService with { IsUpgraded = true }, new(ForFollower, null)),
             ["service: a new node, and the replica hangs"] = (
                 NewAtService with { Sibling = Sibling.Hangs },
                 new(null, "redis.conf without keys, with a new id") { IsAtService = true, HoldsCopies = true }),
             ["service: a master with its file"] =
                 (Always with { HasService = true }, new(null, "redis.conf with keys") { IsAtService = true }),
 
-            ["upgraded: the replica has the keys"] = (InMemory with { IsUpgraded = true }, new(ForHeir, null)),
-            ["upgraded: the replica took over"] = (
-                Always with { IsUpgraded = true, Sibling = Sibling.TookOver },
+            ["old ids: the replica has the keys"] = (InMemory with { HasOldIds = true }, new(ForHeir, null)),
+            ["old ids: the replica took over"] = (
+                Always with { HasOldIds = true, Sibling = Sibling.TookOver },
                 new(null, "redis-replaced.conf as a replica, with a new id")),
-            ["upgraded: a new node"] = (
-                InMemory with { IsUpgraded = true, IsReplica = true, Volume = VolumeState.Empty },
+            ["old ids: a new node"] = (
+                InMemory with { HasOldIds = true, IsReplica = true, Volume = VolumeState.Empty },
                 new(null, "redis.conf without keys, with a new id")),
-            ["upgraded: a replica whose master runs"] = (
-                Always with { IsUpgraded = true, IsReplica = true },
+            ["old ids: a replica whose master runs"] = (
+                Always with { HasOldIds = true, IsReplica = true },
                 new(null, "redis.conf as a replica, with a new id")),
-            ["upgraded: a replica whose master is gone"] = (
-                Always with { IsUpgraded = true, IsReplica = true, Sibling = Sibling.Gone },
+            ["old ids: a replica whose master is gone"] = (
+                Always with { HasOldIds = true, IsReplica = true, Sibling = Sibling.Gone },
                 new(null, "redis.conf as a replica, with a hostname")),
         };
 
@@ -187,8 +186,8 @@ sealed record GateSituation(string? AppendFsync)
     /// <summary>Whether the killed server was the replica, and its sibling the master.</summary>
     public bool IsReplica { get; init; }
 
-    /// <summary>Whether the second release formed the cluster, and its scripts were migrated afterwards.</summary>
-    public bool IsUpgraded { get; init; }
+    /// <summary>Whether the node IDs name no pod, like those on the volumes of formats 1 and 2.</summary>
+    public bool HasOldIds { get; init; }
 
     /// <summary>Whether the killed server announced the address of a Service.</summary>
     public bool HasService { get; init; }

@@ -129,17 +129,21 @@ public sealed class InPlaceObjectTests
         Assert.Equal((false, true), (done.Contains(Restore), done.IsFull));
     }
 
-    [Fact]
-    public void An_old_image_fails_instead_of_restoring_as_into_a_new_cluster()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_image_of_another_version_fails_instead_of_ignoring_a_part_of_its_task(bool knowsOption)
     {
         string[] options = [.. ContainerOf(TaskOf(Own, Own)).Args!.Skip(1)];
-        var error = Assert.Single(new System.CommandLine.Command("job").Parse(options).Errors);
+        var error = Assert.Single(knowsOption
+            ? JobCommand.Build().Parse([$"{JobObjects.VersionOption}=99.0.0"]).Errors
+            : new System.CommandLine.Command("job").Parse(options).Errors);
         var state = new V1ContainerState(Terminated: new(ExitCode: 1, Message: error.Message));
         var status = new V1PodStatus(ContainerStatuses: [new() { Name = JobObjects.Container, State = state }]);
         var run = new JobRun(new() { Metadata = new() }, [new() { Metadata = new(), Status = status }]);
 
         Assert.Empty(JobCommand.Build().Parse(options).Errors);
-        Assert.Contains("too old for a RedisRestore", run.Problem);
+        Assert.Contains($"its image is not Slotwise {JobObjects.Version}", run.Problem);
     }
 
     [Theory]

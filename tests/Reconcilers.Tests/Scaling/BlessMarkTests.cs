@@ -26,9 +26,10 @@ public sealed class BlessMarkTests
         var source = new Source($"config_file:{view.Find(move.Source.Id)!.Server.Info.ConfigFile}", key);
         var context = new StepContext(view.Observation, null!, source, null!, TimeProvider.System);
 
-        var (allowed, outcome) = await move.Search!.NarrowAsync(move, context, default);
+        var result = await move.Search!.NarrowAsync(move, context, default);
 
-        Assert.Equal((reason is null ? move : null, reason), (allowed, outcome?.Event));
+        Assert.Equal(reason is null ? move : null, result.Value as MoveSlots);
+        Assert.Equal(reason, (result.Value as StepOutcome)?.Event);
     }
 
     [Theory]

@@ -32,9 +32,9 @@ public sealed class BypassTests
         // the declarations' own means
         "V1ObjectMeta Annotation AnnotationChange:5",
         // lists of changes, which only declarations can make
-        "ChangeStatefulSet:3 ChangeClaim:2 GrowVolumes",
+        "ChangeStatefulSet:3 ChangeClaim:2 MigrateCluster",
         // annotations of users and of other programs
-        "PodTemplateRules:2 ResourcePatch:3 ExporterSidecar:2 ServiceMesh:5 GatewayObjects TemplateVersions:2",
+        "PodTemplateRules:2 ResourcePatch:3 ExporterSidecar:2 ServiceMesh:5 GatewayObjects",
         "RedisPod ExternalServices ChangeTemplate PodOverrides RepeatedRestore PodDefaults RecordedDefaults",
         "CommonMetadata:4 CommonMetadataRules:3 LabelClaims VolumeClaims V1StorageClass",
         // all annotations at once, to copy, compare or drop them

@@ -26,10 +26,6 @@ public sealed class ExporterAccessTests
         { "the password was lost", Given.Cluster(3).MadeFrom(WithMetrics), AddsPassword },
         { "servers lack the user, and have a password that somebody set by hand", ServersHave(Exporting(), ByHand), Sets },
         { "servers have the user", ServersHave(Exporting(), ByHand, User) },
-        {
-            "a server of the first release does not show its users",
-            Exporting().Pod("orders-0-0", pod => pod with { Server = pod.Server! with { DeniesAclList = true } })
-        },
         { "they are switched off, and pods still have exporters", ServersHave(Exporting().Wants(NoMetrics).Rolled(0).Rolled(1).Rolled(2), User) },
         {
             "they are switched off, and a StatefulSet would still make one",

@@ -80,14 +80,6 @@ public sealed class ManageUsersTests
             "somebody made a user by hand",
             Given.Cluster(3).HasUsers(Deleted(minutesAgo: 11)).HasApp("orders-1-0")
         },
-        {
-            "a server was started by an earlier release",
-            Protected(One).SecretHolds("one").Pod("orders-1-0", pod => pod with
-            {
-                Server = pod.Server! with { Users = null, DeniesAclList = true },
-            }),
-            "let the operator manage the users of orders-1-0"
-        },
         { "the spec is invalid", Protected(One).SecretHolds("two").Wants(spec => Auth(spec) with { Shards = 0 }) },
     };
 

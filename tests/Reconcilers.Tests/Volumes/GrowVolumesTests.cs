@@ -69,12 +69,6 @@ public sealed class GrowVolumesTests
             Stored.Claim(Pod, BelongsTo(GivenObjects.ClusterUid)),
             "keep PVC data-orders-0-1 when the cluster is deleted"
         },
-        {
-            "the first release labelled a claim",
-            Stored.Claim(Pod, IsLabelled("orders")),
-            "remove the label app.kubernetes.io/instance from PVC data-orders-0-1, as other tools delete by it"
-        },
-        { "another tool labelled a claim", Stored.Claim(Pod, IsLabelled("other")) },
     };
 
     public static IEnumerable<TheoryDataRow<string>> Rows => Table.Rows;
@@ -110,17 +104,6 @@ public sealed class GrowVolumesTests
             [
                 new() { ApiVersion = "redis.slotwise.dev/v1", Kind = "RedisCluster", Name = Given.Name, Uid = uid },
             ],
-        },
-    };
-
-    static Func<V1PersistentVolumeClaim, V1PersistentVolumeClaim> IsLabelled(string instance) => claim => claim with
-    {
-        Metadata = claim.Metadata with
-        {
-            Labels = new SortedDictionary<string, string>(StringComparer.Ordinal)
-            {
-                [RedisClusterLabels.Instance] = instance,
-            },
         },
     };
 }

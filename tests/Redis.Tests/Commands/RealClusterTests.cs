@@ -5,6 +5,7 @@ using System.Net.Sockets;
 namespace Slotwise.Redis.Tests;
 
 /// <summary>Three real servers made one cluster by the typed commands.</summary>
+[Trait("Needs", "Linux")]
 public sealed class RealClusterTests
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

@@ -1,6 +1,7 @@
 namespace Slotwise.Redis.Tests;
 
 /// <summary>Commands about one real server, in both protocols.</summary>
+[Trait("Needs", "Linux")]
 public sealed class RealServerTests
 {
     const string Library = "#!lua name=mylib\nredis.register_function('one', function() return 1 end)";

@@ -1,5 +1,6 @@
 namespace Slotwise.Redis.Tests;
 
+[Trait("Needs", "Linux")]
 public sealed class RedisInfoTests
 {
     [Theory]

@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Slotwise.Redis.Tests;
 
+[Trait("Needs", "Linux")]
 public sealed class AuthenticationTests
 {
     static readonly RedisConnectionOptions Patient = new() { ConnectTimeout = TimeSpan.FromSeconds(30), CommandTimeout = TimeSpan.FromSeconds(30) };

@@ -2,6 +2,7 @@ using Slotwise.Testing;
 
 namespace Slotwise.Redis.Tests;
 
+[Trait("Needs", "Linux")]
 public sealed class DeadlineTests
 {
     readonly FakeTimeProvider _time = new();

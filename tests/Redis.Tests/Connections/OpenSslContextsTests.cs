@@ -10,6 +10,7 @@ namespace Slotwise.Redis.Tests;
 
 /// <summary>The nested classes stand for the SslStreamCertificateContext of other runtimes.</summary>
 [SupportedOSPlatform("linux")]
+[Trait("Needs", "Linux")]
 public sealed class OpenSslContextsTests
 {
     public static TheoryData<Type, string> Runtimes => new()

@@ -6,6 +6,7 @@ using static Slotwise.Redis.Tests.Relays.RelayedClusters;
 namespace Slotwise.Redis.Tests.Relays;
 
 /// <summary>The relay between a client and real servers.</summary>
+[Trait("Needs", "Linux")]
 public sealed class RelayTests(RelayedClusters clusters) : IClassFixture<RelayedClusters>
 {
     const string Oldest = "redis 7.0";

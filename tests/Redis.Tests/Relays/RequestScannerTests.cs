@@ -3,6 +3,7 @@ using Slotwise.Redis.Relays;
 
 namespace Slotwise.Redis.Tests.Relays;
 
+[Trait("Needs", "Linux")]
 public sealed class RequestScannerTests
 {
     [Theory]

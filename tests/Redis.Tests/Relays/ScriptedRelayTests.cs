@@ -3,6 +3,7 @@ using System.Text;
 namespace Slotwise.Redis.Tests.Relays;
 
 /// <summary>The relay before a server that says what real ones say too seldom to wait for.</summary>
+[Trait("Needs", "Linux")]
 public sealed class ScriptedRelayTests
 {
     const string Id = "0123456789012345678901234567890123456789";

@@ -4,6 +4,7 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Redis.Tests.SlotMoves;
 
 /// <summary>Keys that are too large, and targets that have no room.</summary>
+[Trait("Needs", "Linux")]
 public sealed class BoundsTests
 {
     static readonly SlotSet Some = SlotSet.FromRange(0, 999);

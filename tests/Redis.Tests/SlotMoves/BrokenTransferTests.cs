@@ -3,6 +3,7 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Redis.Tests.SlotMoves;
 
 /// <summary>A key arrives, but its source never hears so. A client then changes the key at the source.</summary>
+[Trait("Needs", "Linux")]
 public sealed class BrokenTransferTests
 {
     const string Key = "counter";

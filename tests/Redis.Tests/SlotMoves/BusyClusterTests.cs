@@ -4,6 +4,7 @@ using Slotwise.Applications;
 namespace Slotwise.Redis.Tests.SlotMoves;
 
 /// <summary>Moves while clients write, and while servers hang.</summary>
+[Trait("Needs", "Linux")]
 public sealed class BusyClusterTests
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -4,6 +4,7 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Redis.Tests.SlotMoves;
 
 /// <summary>Moves that end anywhere are gone on with from what the two servers say, by somebody who remembers nothing.</summary>
+[Trait("Needs", "Linux")]
 public sealed class InterruptedMoveTests
 {
     const int SlotsPerMove = 4;

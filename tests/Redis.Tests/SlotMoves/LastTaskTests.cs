@@ -4,6 +4,7 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Redis.Tests.SlotMoves;
 
 /// <summary>A promoted replica of Redis 8.4+ deletes its keys in the slots of its master's last failed import.</summary>
+[Trait("Needs", "Linux")]
 public sealed class LastTaskTests
 {
     [Theory]

@@ -3,6 +3,7 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Redis.Tests.SlotMoves;
 
+[Trait("Needs", "Linux")]
 public sealed class MigratePaceTests
 {
     static readonly SizedKey Small = new([1], 150);

@@ -5,6 +5,7 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Redis.Tests.SlotMoves;
 
 /// <summary>The memory that a key-by-key move takes on real servers, and the replicas that it waits for.</summary>
+[Trait("Needs", "Linux")]
 public sealed class MoveMemoryTests
 {
     const long MiB = 1 << 20;

@@ -2,6 +2,7 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Redis.Tests.SlotMoves;
 
+[Trait("Needs", "Linux")]
 public sealed class ParallelSessionTests
 {
     static CancellationToken Stop => TestContext.Current.CancellationToken;

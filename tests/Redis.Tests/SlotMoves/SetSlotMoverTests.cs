@@ -3,6 +3,7 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Redis.Tests.SlotMoves;
 
 /// <summary>Key by key between real servers.</summary>
+[Trait("Needs", "Linux")]
 public sealed class SetSlotMoverTests
 {
     static readonly SlotSet Some = SlotSet.FromRange(0, 399);

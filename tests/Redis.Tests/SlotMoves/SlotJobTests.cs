@@ -4,6 +4,7 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Redis.Tests.SlotMoves;
 
 /// <summary>Servers that move slots by themselves: what they answer, and what they are asked.</summary>
+[Trait("Needs", "Linux")]
 public sealed class SlotJobTests
 {
     static readonly NodeId Source = NodeId.Parse(new string('a', NodeId.TextLength));

@@ -101,8 +101,8 @@ public sealed class RedisContainer : IContainer
 
     public bool Probe(string question)
     {
-        // The startup probe of later releases is a connection, which the kernel accepts for a server that hangs.
-        var isScript = question != "startup" || _start.Container.StartupProbe?.Exec is not null;
+        // The startup probe is a connection, which the kernel accepts for a server that hangs.
+        var isScript = question != "startup";
         if ((isScript && StartFiles.IsBroken(_start, ConfigMaps.ProbeScript))
             || (question == "readiness" && !_hasJoined && StartFiles.IsBroken(_start, ConfigMaps.PreStopScript)))
         {
@@ -127,8 +127,7 @@ public sealed class RedisContainer : IContainer
     void ReportFiles(ServerProcess server)
     {
         const string Title = "proc-title-template";
-        if (StartFiles.KnowsLogins(_start)
-            && MayLogIn(server)
+        if (MayLogIn(server)
             && StartFiles.ReadCredential(_start, CredentialKeys.Stamp.Name) is { } stamp)
         {
             var level = server.Config.Find(Title).Split(" volume") is [_, var rest] ? $" volume{rest}" : "";
@@ -145,8 +144,7 @@ public sealed class RedisContainer : IContainer
             && StartFiles.ReadCredential(_start, server.Config.Find("tls-cert-file")[..^3] + "ca") is { } ownRoots
             && !Certificates.IsTrusted(shown, ownRoots, server.World.Epoch + server.Now)
             && Certificates.CanBeLoaded(next)
-            && MayLogIn(server)
-            && StartFiles.ReadScript(_start, ConfigMaps.ProbeScript)?.Contains("trust_new_roots") == true)
+            && MayLogIn(server))
         {
             (string, string)[] change = [(Roots, StartFiles.WithTls(_start, new(StringComparer.Ordinal))[Roots])];
             if (server.Tls.TryConfigure(change))

@@ -51,8 +51,7 @@ static class StartFiles
         }
 
         if (ProfileOf(start.Container.Image).ProtectsBus
-            && all.GetValueOrDefault("tls-cluster") != "yes"
-            && AsksAboutBusProtection(start))
+            && all.GetValueOrDefault("tls-cluster") != "yes")
         {
             all[BusProtection.Directive] = BusProtection.Off;
         }
@@ -63,14 +62,6 @@ static class StartFiles
         }
 
         return all;
-    }
-
-    /// <summary>The start script of earlier releases does not.</summary>
-    static bool AsksAboutBusProtection(ContainerStart start)
-    {
-        var volume = start.Container.VolumeMounts!.First(mount => mount.MountPath == RedisConfig.ConfigDirectory).Name;
-        var script = start.ReadFile(volume, ConfigMaps.StartScript) ?? "";
-        return script.Contains(BusProtection.Directive, StringComparison.Ordinal);
     }
 
     public static bool HasOnlyTls(ContainerStart start) => Variable(start, PodTemplates.TlsOnlyVariable).Length > 0;
@@ -84,19 +75,14 @@ static class StartFiles
 
     public static string? ReadCredential(ContainerStart start, string path) => start.ReadFile(Credentials, Path.GetFileName(path));
 
-    /// <summary>Whether the pod's scripts use the passwords in use, and report the stamp of their files.</summary>
-    public static bool KnowsLogins(ContainerStart start) =>
-        ReadScript(start, ConfigMaps.QueryScript)?.Contains("read_password", StringComparison.Ordinal) == true;
-
     public static string? ReadScript(ContainerStart start, string name) => start.ReadFile(
         start.Container.VolumeMounts!.First(mount => mount.MountPath == RedisConfig.ConfigDirectory).Name, name);
 
     /// <summary>The password of the operator or of replication, as query.sh reads it.</summary>
     public static string ReadPassword(ContainerStart start, string role) =>
-        ((KnowsLogins(start) ? start.ReadFile(Credentials, $"{role}-login") : null)
-            ?? start.ReadFile(Credentials, $"{role}-password") ?? "").TrimEnd('\n');
+        (start.ReadFile(Credentials, $"{role}-login") ?? "").TrimEnd('\n');
 
-    /// <summary>The hashes that a gate accepts. The gates of earlier releases take only the first.</summary>
+    /// <summary>The hashes that a gate accepts.</summary>
     public static string[] ReadGateLogins(ContainerStart start)
     {
         var hashes = from line in (ReadCredential(start, "users.acl") ?? "").Split('\n')
@@ -104,7 +90,7 @@ static class StartFiles
                      from word in line.Split(' ')
                      where word.StartsWith('#')
                      select word;
-        return [.. KnowsLogins(start) ? hashes : hashes.Take(1)];
+        return [.. hashes];
     }
 
     /// <summary>What was asked for of the shard.</summary>
@@ -122,7 +108,6 @@ static class StartFiles
     /// <summary>The address of the pod's Service, as its gate reads it; null for none.</summary>
     public static string? ServiceOf(ContainerStart start) =>
         ReadShard(start) is var shard && shard.GetValueOrDefault("services_of") == ClusterOf(start)
-        && ReadScript(start, ConfigMaps.GateScript)?.Contains("services_of", StringComparison.Ordinal) == true
             ? shard["services"].Split(',', '=').SkipWhile(word => word != start.Pod.Metadata.Name).ElementAtOrDefault(1)
             : null;
 

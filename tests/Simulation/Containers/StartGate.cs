@@ -98,16 +98,11 @@ public sealed class StartGate
     /// <summary>The script checks the file only after a start that failed.</summary>
     bool IsKnownToBeDamaged =>
         _appendsOnly && Data.Read(VolumeMarks.Unread) is not null && AppendOnlyFile.Read(Data) is { } file
-        && (file.HasDamagedEnd || (file.HasHole && KnowsHoles));
+        && (file.HasDamagedEnd || file.HasHole);
 
-    /// <summary>Whether the node has no slots, not even open ones. Earlier releases' scripts do not ask.</summary>
+    /// <summary>Whether the node has no slots, not even open ones.</summary>
     bool HasNotJoined =>
-        NodesFile.Read(Data) is { Slots.IsEmpty: true } table && !table.Importing.Concat(table.Migrating).Any()
-        && StartFiles.ReadScript(_start, "dataset.sh")?.Contains("before_joining", StringComparison.Ordinal) == true;
-
-    /// <summary>The scripts of earlier releases do not.</summary>
-    bool KnowsHoles =>
-        StartFiles.ReadScript(_start, "dataset.sh")?.Contains("is_hole", StringComparison.Ordinal) == true;
+        NodesFile.Read(Data) is { Slots.IsEmpty: true } table && !table.Importing.Concat(table.Migrating).Any();
 
     /// <summary>What it tells an operator.</summary>
     internal RespValue Answer(RedisCredentials? login, RedisCommand question) => question switch
@@ -284,7 +279,7 @@ public sealed class StartGate
     void Open(string? decision)
     {
         IsWaiting = false;
-        if (IsKnownToBeDamaged && KnowsHoles && AppendOnlyFile.Read(Data) is { HasHole: true } holed)
+        if (IsKnownToBeDamaged && AppendOnlyFile.Read(Data) is { HasHole: true } holed)
         {
             holed.HasHole = false;
             decision = decision == "restored" && LoadsEverything ? null : decision;

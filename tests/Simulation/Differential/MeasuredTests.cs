@@ -5,6 +5,7 @@ using Slotwise.Testing;
 namespace Slotwise.Simulation.Differential;
 
 /// <summary>M1 to M4 on simulated servers by seed, and on real ones.</summary>
+[Trait("Needs", "Servers")]
 public sealed class MeasuredTests
 {
     const int Factor = 10;

@@ -5,6 +5,7 @@ using Slotwise.Testing;
 namespace Slotwise.Simulation.Differential;
 
 /// <summary>The model is true: simulated and real servers answer the same to the same commands and faults, and get to the same places.</summary>
+[Trait("Needs", "Servers")]
 public sealed class WalkTests
 {
     const int Steps = 7;

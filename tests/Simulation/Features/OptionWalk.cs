@@ -54,9 +54,6 @@ static class OptionWalk
         if (draft.OneIn(2))
         {
             draft.BeginOrChange($"'access':{{{draft.Pick(Accesses)}}}");
-
-            // The API server refuses this field.
-            draft.Change(draft.Beside(), "'access':{'announceHostname':'old.example.com'}");
             return;
         }
 

@@ -167,7 +167,7 @@ sealed partial class ClusterCase
     static IEnumerable<string> NotesOf(V1StatefulSet set) =>
         set.Metadata.Annotations!.Keys
             .Where(note => note.Split('/') is ["slotwise.dev", not ("common" or "failover" or "members" or "move-pace"
-                or "moves" or "placed" or "respread" or "seen-template" or "update")])
+                or "moves" or "respread" or "seen-template" or "update")])
             .Order(StringComparer.Ordinal);
 
     static bool Holds(ServerProcess server, string key, string value) => server.View.Keys.TryGet(key, out var held) && held.Text == value;

@@ -118,9 +118,6 @@ sealed partial class ClusterCase
     /// <summary>Called before every write of the operator takes effect, the last one of the lists.</summary>
     public Action? Writing { get; set; }
 
-    /// <summary>Whether the operator writes pod templates as the first release did.</summary>
-    public bool IsFirstRelease { get; set; }
-
     /// <summary>The scripts that the operator brings: others stand for another release.</summary>
     public PodScripts Scripts { get; set; } = ConfigMaps.Scripts;
 
@@ -154,7 +151,6 @@ sealed partial class ClusterCase
         var log = new TraceLog(Simulator, Operator, copy: Logger);
         var api = new WatchedApi(Kubernetes.Api.Connect(process, Operator), BeforeWrite, AfterWrite)
         {
-            IsFirstRelease = IsFirstRelease,
             Asking = Admit,
             Unlistable = Unlistable,
         };

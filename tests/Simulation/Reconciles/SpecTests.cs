@@ -115,29 +115,6 @@ public sealed class SpecTests
     }
 
     [Fact]
-    public void The_status_goes_on_under_a_released_CRD_and_gets_its_binding_with_the_new_one()
-    {
-        var refusal = new V1Status { Message = ".status.binding: field not declared in schema" };
-        var world = new ClusterCase
-        {
-            Refuse = write => write.Body?["status"]?["binding"] is null
-                ? null
-                : new KubernetesApiException(HttpStatusCode.InternalServerError, refusal),
-        };
-        world.Create(ClusterCase.NewCluster());
-        world.Run(60);
-        var version = world.Cluster.Metadata.ResourceVersion;
-        world.Pass();
-
-        Assert.Equal(("True", version), (world.Condition("Ready").Status, world.Cluster.Metadata.ResourceVersion));
-        Assert.Null(world.Status.Binding);
-
-        world.Refuse = null;
-        world.Settle();
-        Assert.Equal("orders-binding", world.Status.Binding?.Name);
-    }
-
-    [Fact]
     public void A_changed_object_of_ours_is_put_right()
     {
         var world = ClusterCase.Formed();

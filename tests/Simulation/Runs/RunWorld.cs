@@ -83,11 +83,7 @@ public sealed partial class RunWorld
             Simulator = Simulator,
             Kubernetes = Kubernetes,
             ConnectRedis = ConnectRedis,
-            WrapApi = (process, api) => new WatchedApi(mutant?.Kubernetes is { } kubernetes ? kubernetes(api) : api, write => BeforeWrite(process, write), write => AfterWrite(process, write))
-            {
-                // Its next process is a newer release, which takes the cluster over. The first had no features.
-                IsFirstRelease = !HasFeatures && scenario.Seed % 2 == 0 && process.Name == $"{OperatorName}#1",
-            },
+            WrapApi = (process, api) => new WatchedApi(mutant?.Kubernetes is { } kubernetes ? kubernetes(api) : api, write => BeforeWrite(process, write), write => AfterWrite(process, write)),
             Plan = Watch(CurrentStep.Follow(plan, (step, outcome) => StepSequence.Add(Simulator.Now, step, outcome))),
             Logged = line => ForEachLaw(law => law.Logged(line)),
             ElectsLeaders = scenario.Seed % 8 == 0,

@@ -19,7 +19,7 @@ sealed class PlayedStore
     /// <summary>Keeps the newest backup and those to be spared; null if the task has no retention.</summary>
     public KeptBackups? Retain(StoredBackup newest, JobTask task)
     {
-        if ((task.Keep ?? task.KeepUnpinned) is null)
+        if (task.Keep is null)
         {
             return null;
         }

@@ -11,6 +11,8 @@ namespace Slotwise.Tools.Tests.Backups;
 /// Tools.Native runs these with the native program.
 /// </summary>
 [UnsupportedOSPlatform("windows")]
+[Trait("Needs", "Linux")]
+[Trait("Suite", "Native")]
 public sealed class CloudLoginTests : IDisposable
 {
     readonly string _folder = Directory.CreateTempSubdirectory("slotwise-login-").FullName;

@@ -3,6 +3,7 @@ using Slotwise.Entities.Tests;
 
 namespace Slotwise.Tools.Tests.Backups;
 
+[Trait("Needs", "Linux")]
 public sealed class HistoryCommandTests
 {
     [Fact]

@@ -15,6 +15,7 @@ using Slotwise.Tools.CommandLine;
 
 namespace Slotwise.Tools.Tests.Backups;
 
+[Trait("Needs", "Linux")]
 public sealed class ImportCommandTests : IDisposable
 {
     const string Pods = "/api/v1/namespaces/default/pods";

@@ -14,6 +14,7 @@ using Slotwise.Tools.Tests.PortForward;
 namespace Slotwise.Tools.Tests.Backups;
 
 /// <summary>The commands, with an API server whose pods are processes of this machine.</summary>
+[Trait("Needs", "Linux")]
 public sealed class NamedBackupTests : IDisposable
 {
     const string Id = "orders-20261228-011358.634-7692c3ad3500000000";

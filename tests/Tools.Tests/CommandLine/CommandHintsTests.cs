@@ -4,6 +4,7 @@ using Slotwise.Tools.CommandLine;
 namespace Slotwise.Tools.Tests.CommandLine;
 
 /// <summary>A suggested command reaches the same API server as the command that printed it.</summary>
+[Trait("Needs", "Linux")]
 public sealed class CommandHintsTests
 {
     [Theory]

@@ -4,6 +4,7 @@ using Slotwise.Tools.Load;
 
 namespace Slotwise.Tools.Tests.CommandLine;
 
+[Trait("Needs", "Linux")]
 public sealed class EndpointMapTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 namespace Slotwise.Tools.Tests.CommandLine;
 
 /// <summary><c>slotwise plan</c> for a new cluster that names other objects.</summary>
+[Trait("Needs", "Linux")]
 public sealed class MissingObjectTests
 {
     const string Core = "/api/v1/namespaces/default";

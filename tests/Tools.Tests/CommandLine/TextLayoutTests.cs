@@ -3,6 +3,7 @@ using Slotwise.Tools.CommandLine;
 
 namespace Slotwise.Tools.Tests.CommandLine;
 
+[Trait("Needs", "Linux")]
 public sealed class TextLayoutTests
 {
     [Theory]

@@ -6,6 +6,7 @@ using System.Text.Json.Nodes;
 namespace Slotwise.Tools.Tests.Doctor;
 
 /// <summary>The command against an API server with fixed answers. tests/EndToEnd/DoctorTests.cs has real servers.</summary>
+[Trait("Needs", "Linux")]
 public sealed class DoctorCommandTests : IDisposable
 {
     const string Core = "/api/v1/namespaces/default";

@@ -3,6 +3,7 @@ using Slotwise.Tools.Doctor;
 
 namespace Slotwise.Tools.Tests.Doctor;
 
+[Trait("Needs", "Linux")]
 public sealed class LogFilterTests
 {
     const string Prefix = "1:M 26 Dec 2026 06:00:00.000 # ";

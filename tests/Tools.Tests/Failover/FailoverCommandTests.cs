@@ -1,6 +1,7 @@
 namespace Slotwise.Tools.Tests.Failover;
 
 /// <summary>What the command refuses. FailoverRunTests of the simulation has servers and an operator.</summary>
+[Trait("Needs", "Linux")]
 public sealed class FailoverCommandTests
 {
     [Theory]

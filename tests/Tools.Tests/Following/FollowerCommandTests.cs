@@ -3,6 +3,7 @@ using Slotwise.Tools.Following;
 namespace Slotwise.Tools.Tests.Following;
 
 /// <summary>The follower, <c>compare</c> and <c>plan</c> all get their source from this command.</summary>
+[Trait("Needs", "Linux")]
 public sealed class FollowerCommandTests
 {
     [Theory]

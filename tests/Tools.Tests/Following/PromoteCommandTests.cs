@@ -1,5 +1,6 @@
 namespace Slotwise.Tools.Tests.Following;
 
+[Trait("Needs", "Linux")]
 public sealed class PromoteCommandTests
 {
     [Theory]

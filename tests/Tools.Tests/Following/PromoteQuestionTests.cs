@@ -5,6 +5,7 @@ using Slotwise.EndToEnd.Machine;
 namespace Slotwise.Tools.Tests.Following;
 
 /// <summary>What <c>slotwise promote</c> says and asks before it closes a source.</summary>
+[Trait("Needs", "Linux")]
 public sealed class PromoteQuestionTests
 {
     const string Resource = "/apis/redis.slotwise.dev/v1beta1/namespaces/staging/redisclusters/copy";

@@ -3,6 +3,7 @@ using Slotwise.Tools.Load;
 
 namespace Slotwise.Tools.Tests.Load;
 
+[Trait("Needs", "Linux")]
 public sealed class ChannelTallyTests
 {
     readonly ChannelTally _tally = new(TimeProvider.System);

@@ -7,6 +7,7 @@ using Slotwise.Tools.Load;
 namespace Slotwise.Tools.Tests.Load;
 
 /// <summary>A ledger that cannot find a loss is of no use: here everything that can go wrong does, on purpose.</summary>
+[Trait("Needs", "Linux")]
 public sealed class LedgerTests
 {
     const int Keys = 40;

@@ -3,6 +3,7 @@ using Spectre.Console;
 
 namespace Slotwise.Tools.Tests.Load;
 
+[Trait("Needs", "Linux")]
 public sealed class LoadTextTests
 {
     static readonly LedgerReport Clean = new()

@@ -5,6 +5,7 @@ using Slotwise.Tools.Load;
 
 namespace Slotwise.Tools.Tests.Load;
 
+[Trait("Needs", "Linux")]
 public sealed class MeasuresTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using Slotwise.Tools.Tests.Status;
 namespace Slotwise.Tools.Tests.Load;
 
 /// <summary><c>slotwise load</c> and <c>slotwise check</c> through StackExchange.Redis.</summary>
+[Trait("Needs", "Linux")]
 public sealed class RealServerTests
 {
     static readonly LedgerOptions Options = new() { Prefix = "load", Keys = 80, Writers = 4, Rate = 500 };

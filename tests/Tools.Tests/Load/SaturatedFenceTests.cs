@@ -8,6 +8,7 @@ using Slotwise.Testing;
 namespace Slotwise.Tools.Tests.Load;
 
 /// <summary>The time for which a promotion waits, held against the fence of real servers.</summary>
+[Trait("Needs", "Linux")]
 public sealed class SaturatedFenceTests
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

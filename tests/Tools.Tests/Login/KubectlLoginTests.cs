@@ -3,6 +3,7 @@ using static Slotwise.Tools.Tests.Login.LoginCase;
 namespace Slotwise.Tools.Tests.Login;
 
 /// <summary>kubectl and slotwise must reach the same server, as the same user, in the same namespace.</summary>
+[Trait("Needs", "Linux")]
 public sealed class KubectlLoginTests
 {
     const string Aws = $"exec: {{apiVersion: {V1Beta1}, command: aws}}";

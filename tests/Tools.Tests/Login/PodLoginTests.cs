@@ -6,6 +6,7 @@ namespace Slotwise.Tools.Tests.Login;
 /// In a pod, kubectl and slotwise must make the same choice between kubeconfig and service account. The tests are
 /// explicit because a mount namespace needs root.
 /// </summary>
+[Trait("Needs", "Linux")]
 public sealed class PodLoginTests
 {
     const string Account = "hosting, Bearer account, in pod";

@@ -8,6 +8,7 @@ namespace Slotwise.Tools.Tests.Login;
 /// Draws kubeconfigs in the shapes that the providers' tools write, with scripts in place of their plugins. Each case
 /// merges the provider under test with another one, and varies the files, the format and the selection.
 /// </summary>
+[Trait("Needs", "Linux")]
 public sealed class ProviderLoginTests
 {
     const int DrawsPerProvider = 2;

@@ -6,6 +6,7 @@ using Slotwise.EndToEnd.Machine;
 namespace Slotwise.Tools.Tests.Logs;
 
 /// <summary>The command against an API server with fixed logs. RestartAndLogTests has real ones.</summary>
+[Trait("Needs", "Linux")]
 public sealed class LogsCommandTests
 {
     const string Servers = "slotwise.dev/cluster=orders";

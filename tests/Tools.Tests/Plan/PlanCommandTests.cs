@@ -6,6 +6,7 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Tests.Plan;
 
+[Trait("Needs", "Linux")]
 public sealed class PlanCommandTests
 {
     const string ClusterPath = "/apis/redis.slotwise.dev/v1beta1/namespaces/default/redisclusters/orders";

@@ -13,7 +13,7 @@ public sealed partial class SpecReferencesTests
     [
         // These name no object of Kubernetes.
         "spec.users.name", "spec.backup.job.env.name", "spec.restoreFrom.job.env.name", "spec.follow.env.name",
-        "spec.access.hostname", "spec.access.announceHostname", "spec.access.loadBalancerClass",
+        "spec.access.hostname", "spec.access.loadBalancerClass",
         "spec.follow.tls.serverName", "spec.follow.sentinel.masterName", "spec.restoreFrom.cluster",
 
         // An issuer can be of any kind, and only cert-manager can look it up.

@@ -7,6 +7,7 @@ using Slotwise.Testing;
 
 namespace Slotwise.Tools.Tests.PortForward;
 
+[Trait("Needs", "Linux")]
 public sealed class PortForwardTests
 {
     const string Tls = """, "tls": {"secretName": "certificate"}""";

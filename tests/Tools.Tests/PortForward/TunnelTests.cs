@@ -9,6 +9,7 @@ using Slotwise.Tools.Live;
 namespace Slotwise.Tools.Tests.PortForward;
 
 /// <summary>The test plays the container runtime. The first connection has the streams 1 and 3, the second 5 and 7.</summary>
+[Trait("Needs", "Linux")]
 public sealed class TunnelTests : IDisposable
 {
     readonly CancellationTokenSource _late = new(TimeSpan.FromSeconds(30));

@@ -10,6 +10,7 @@ using Slotwise.Tools.Restores;
 namespace Slotwise.Tools.Tests.Restores;
 
 /// <summary>What <c>slotwise restore</c> approves, and what it leaves behind.</summary>
+[Trait("Needs", "Linux")]
 public sealed class RestoreCommandTests
 {
     readonly List<string> _writes = [];

@@ -4,6 +4,7 @@ using Slotwise.Entities;
 
 namespace Slotwise.Tools.Tests.Status;
 
+[Trait("Needs", "Linux")]
 public sealed class StatusCommandTests
 {
     const string Path = "/apis/redis.slotwise.dev/v1beta1/namespaces/default/redisclusters/sample";

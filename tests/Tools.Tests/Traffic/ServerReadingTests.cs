@@ -10,6 +10,7 @@ using Slotwise.Tools.Traffic;
 namespace Slotwise.Tools.Tests.Traffic;
 
 /// <summary>What top and keys make of real servers. tests/EndToEnd/Slow has the commands.</summary>
+[Trait("Needs", "Linux")]
 public sealed class ServerReadingTests : IAsyncDisposable
 {
     readonly ServerSessions _sessions = new(login: null, TimeSpan.FromSeconds(30));

@@ -6,6 +6,7 @@ using Slotwise.Tools.Traffic;
 
 namespace Slotwise.Tools.Tests.Traffic;
 
+[Trait("Needs", "Linux")]
 public sealed class TerminalTextTests
 {
     [Fact]

@@ -25,10 +25,6 @@ public sealed record RedisClusterAccess
         ErrorMessage = "must be a DNS name in lower case, without a port, such as {pod}.redis.example.com")]
     public string? Hostname { get; init; }
 
-    /// <summary>Has no effect, and is allowed only with type Internal. Use hostname.</summary>
-    [StringLength(253, MinimumLength = 1)]
-    public string? AnnounceHostname { get; init; }
-
     /// <summary>Annotations of the external Services. {pod} in a value is replaced as in hostname.</summary>
     [MaxEntries(64)]
     public IReadOnlyDictionary<string, string>? ServiceAnnotations { get; init; }

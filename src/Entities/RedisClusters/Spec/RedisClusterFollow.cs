@@ -87,14 +87,7 @@ public sealed record RedisClusterFollow : IPodSettings
     [JsonIgnore]
     public int? ChosenDatabase => Database ?? FollowAddress.Parse(Address)?.Database;
 
-    /// <summary>Whether an image of release 3 would misread the source.</summary>
-    [JsonIgnore]
-    public bool HasChoiceOrUrl =>
-        Database is not null || Keys is [_, ..] || Address?.Contains('/', StringComparison.Ordinal) == true;
-
-    /// <summary>
-    /// Another choice is another source. An image that knows no choice finds another name, and so gets no orders.
-    /// </summary>
+    /// <summary>Another choice of keys is another source.</summary>
     [JsonIgnore]
     public string SourceName
     {

@@ -164,16 +164,6 @@ public static partial class RedisClusterRules
                 ? Directive(cluster, "cluster-preferred-endpoint-type", text => !text.Contains("unknown", StringComparison.OrdinalIgnoreCase))
                 : [],
         },
-        new()
-        {
-            Id = "access-former-hostname",
-            Path = "spec",
-            Cel = "!has(self.access) || self.access.type == 'Internal' || !has(self.access.announceHostname)",
-            Message = "access.announceHostname has no effect: name it access.hostname",
-            FieldPath = ".access.announceHostname",
-            Check = cluster => When(
-                cluster.Spec is { IsExposed: true, Access.AnnounceHostname: not null }, "spec.access.announceHostname", cluster.Spec.Access?.AnnounceHostname ?? ""),
-        },
     ];
 
     static string Name(RedisCluster cluster) => cluster.Metadata.Name ?? "";

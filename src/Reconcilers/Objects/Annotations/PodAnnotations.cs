@@ -7,6 +7,10 @@ public static class PodAnnotations
     public static readonly Annotation<string> TemplateStamp =
         new("slotwise.dev/template", StoredOn.PodTemplate | StoredOn.Pod, Lasts.WithObject, Codecs.Text);
 
+    /// <summary>The <see cref="PodTemplates.Format"/> of a pod or template; absent before format 26.</summary>
+    public static readonly Annotation<int?> Format =
+        new("slotwise.dev/format", StoredOn.PodTemplate | StoredOn.Pod, Lasts.WithObject, Codecs.Count);
+
     /// <summary>Marks a template without runAsUser, as the platform (OpenShift) assigns the user ID.</summary>
     public static readonly Annotation<bool> OmitsRunAsUser =
         new("slotwise.dev/user", StoredOn.PodTemplate, Lasts.WhileNeeded, Codecs.Flag("assigned"));

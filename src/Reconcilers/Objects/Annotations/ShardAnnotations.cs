@@ -37,13 +37,6 @@ public static class ShardAnnotations
     public static readonly Annotation<IReadOnlyList<string>> OutdatedClaims =
         new("slotwise.dev/outdated-claims", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.List(",", Codecs.Text));
 
-    /// <summary>
-    /// Marks a shard in which a pod was scheduled under an operator release that replaces pods unprompted, as to move
-    /// replicas. It does that only once some shard has this mark, so that an operator upgrade alone restarts no pod.
-    /// </summary>
-    public static readonly Annotation<bool> Placed =
-        new("slotwise.dev/placed", StoredOn.StatefulSet, Lasts.WithObject, Codecs.Flag("true"));
-
     /// <summary>Since when the API server has been rejecting the creation of a missing pod of the shard.</summary>
     public static readonly Annotation<DateTimeOffset?> PodRefusedSince =
         new("slotwise.dev/pod-refused", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.Time);
@@ -72,13 +65,6 @@ public static class ShardAnnotations
     /// </summary>
     public static readonly Annotation<(string Stamp, string Hash)?> SeenTemplate =
         new("slotwise.dev/seen-template", StoredOn.StatefulSet, Lasts.WithObject, Codecs.TwoWords);
-
-    /// <summary>
-    /// A pod template's hash as the operator's first release computed it, and the current hash of the same template, so
-    /// that pods with the old hash count as up to date.
-    /// </summary>
-    public static readonly Annotation<(string Former, string Today)?> FormerStamp =
-        new("slotwise.dev/former-stamp", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.TwoWords);
 
     static IReadOnlyList<NodeId> ParseIds(string text) =>
         [.. text.Split(',').Where(id => NodeId.TryParse(id, out _)).Select(NodeId.Parse)];

@@ -11,25 +11,13 @@ public static class BusProtection
     public const string Off = "no";
 
     /// <summary>
-    /// Whether a container is down because Redis refused to start with a cluster bus without TLS, according to its
-    /// termination message.
-    /// </summary>
-    public static bool HasRefusedToStart(V1ContainerStatus? container) =>
-        container?.State?.Running is null
-        && (container?.State?.Terminated ?? container?.LastState?.Terminated)?.Message is { } message
-        && message.Contains($"{Directive} is enabled", StringComparison.Ordinal);
-
-    /// <summary>
     /// Removes a user's <c>cluster-bus-port-protected-mode no</c>: servers that need it get it anyway, and the others
-    /// would reject it. A line that is already in redis.conf stays, as pods of an earlier release cannot start without
-    /// it.
+    /// would reject it.
     /// </summary>
-    public static SortedDictionary<string, string> WithoutRedundantOff(
-        SortedDictionary<string, string> directives, V1ConfigMap? map)
+    public static SortedDictionary<string, string> WithoutRedundantOff(SortedDictionary<string, string> directives)
     {
         var wanted = new SortedDictionary<string, string>(directives, StringComparer.Ordinal);
-        if (Off.Equals(directives.GetValueOrDefault(Directive), StringComparison.OrdinalIgnoreCase)
-            && !RedisConfig.Parse(map?.Data?.GetValueOrDefault(ConfigMaps.RedisConfKey) ?? "").ContainsKey(Directive))
+        if (Off.Equals(directives.GetValueOrDefault(Directive), StringComparison.OrdinalIgnoreCase))
         {
             wanted.Remove(Directive);
         }

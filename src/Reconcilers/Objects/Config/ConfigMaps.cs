@@ -17,8 +17,8 @@ public static class ConfigMaps
     public const string PreStopScript = "prestop.sh";
 
     /// <summary>
-    /// Shell variables with a shard's settings and the handover limits, for the probe and the preStop hook. Scripts of
-    /// earlier releases source this file too, so no variable may be removed or change its meaning.
+    /// Shell variables with a shard's settings and the handover limits, for the probe and the preStop hook. Every set of
+    /// scripts that a pod may run sources this file, so no variable may be removed or change its meaning.
     /// </summary>
     public const string ShardScript = "shard.sh";
 
@@ -44,8 +44,7 @@ public static class ConfigMaps
     public static readonly TimeSpan MaxFileSyncDelay = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// The scripts of this release. A released file name must never change, as the script sets of earlier releases are
-    /// read by these names.
+    /// The scripts of this release. A file name must never change, as the stored sets are read by these names.
     /// </summary>
     public static readonly PodScripts Scripts = new(new(StringComparer.Ordinal)
     {
@@ -78,10 +77,9 @@ public static class ConfigMaps
         directives ??= RedisConfig.Directives(cluster, RedisConfig.MemoryLimit(cluster.Spec.Resources));
         var hostnames = wantsHostnames || tls is { IsInternal: false } || RedisConfig.RedirectsToHostnames(directives);
         var files = scripts.SelectMany(set => set.Entries).ToDictionary();
-        var lines = addresses?.ByPod.Count > 0 ? directives.Concat(RollbackDirectives.Defaults) : directives;
         var data = new SortedDictionary<string, string>(files, StringComparer.Ordinal)
         {
-            [RedisConfKey] = RedisConfig.Render(cluster, lines),
+            [RedisConfKey] = RedisConfig.Render(cluster, directives),
             [ShardScript] = RenderShardScript(cluster, hostnames, lacksVolumes) + addresses?.Script,
         };
         if (tls is not null)

@@ -73,10 +73,7 @@ public static class RedisConfig
         return text.ToString();
     }
 
-    /// <summary>
-    /// The directives of a file that <see cref="Render"/> wrote, in this release or an earlier one, without those that
-    /// the operator owns.
-    /// </summary>
+    /// <summary>The directives of a file that <see cref="Render"/> wrote, without the operator's own.</summary>
     public static SortedDictionary<string, string> Parse(string text)
     {
         var directives = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -84,7 +81,7 @@ public static class RedisConfig
         foreach (var line in lines.Where(line => line.Length > 0 && line[0] != '#'))
         {
             var parts = line.Split(' ', 2);
-            if (!RollbackDirectives.Defaults.ContainsKey(parts[0]))
+            if (!Entities.Validation.OwnedDirectives.Contains(parts[0]))
             {
                 directives[parts[0]] = ConfigSyntax.Read(parts[0], parts.Length > 1 ? parts[1] : "");
             }

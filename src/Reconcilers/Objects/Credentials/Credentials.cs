@@ -36,14 +36,6 @@ public static class Credentials
     /// <summary>The Secret key that holds the generated client password.</summary>
     public const string ClientPasswordKey = "password";
 
-    /// <summary>
-    /// The operator's ACL permissions for protecting memory, fencing, handovers and deleting stale copies of keys. Pods
-    /// of earlier releases lack them.
-    /// </summary>
-    public const string GuardRules =
-        $"+wait +client|kill +client|pause +client|list {NoEvictRule} +memory|purge +script|flush +cluster|links "
-        + "+unlink";
-
     /// <summary>Lets a connection exempt itself from <c>maxmemory-clients</c>.</summary>
     const string NoEvictRule = "+client|no-evict";
 
@@ -55,7 +47,7 @@ public static class Credentials
         "~* resetchannels -@all +ping +info +multi +exec +cluster +command|info +config|get +config|set "
         + "-cluster|addslots -cluster|count-failure-reports -cluster|delslots -cluster|flushslots -cluster|keyslot "
         + "-cluster|replicas -cluster|reset -cluster|saveconfig -cluster|slaves "
-        + "+acl|list +acl|setuser +acl|deluser +acl|load +wait +role +client|kill "
+        + "+acl|list +acl|setuser +acl|deluser +wait +role +client|kill "
         + $"+client|pause +client|list {NoEvictRule} +memory|purge +script|flush "
         + "+function|list +function|dump +function|restore "
         + "+memory|usage +migrate +asking +dump +type +hgetall +lrange +smembers +zrange +unlink";

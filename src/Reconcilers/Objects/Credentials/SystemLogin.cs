@@ -27,10 +27,7 @@ public sealed record SystemLogin(string User, string Desired, string Current)
     /// </summary>
     public bool IsRejected { get; init; }
 
-    /// <summary>
-    /// The hashes of all accepted passwords. The desired one comes first: the scripts of earlier releases log in with
-    /// it, and pass only the first hash to gate.sh.
-    /// </summary>
+    /// <summary>The hashes of all accepted passwords, the desired one first.</summary>
     public IReadOnlyList<string> AcceptedHashes =>
         [.. new[] { Desired, Current }.Select(ClientUsers.Hash).Union(HashesInFile.Order(StringComparer.Ordinal))];
 

@@ -5,10 +5,7 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>Builds the archiver's Deployment and Secret. Its pod has the same access as a backup Job's pod.</summary>
 public static class ArchiverObjects
 {
-    /// <summary>
-    /// The <c>slotwise job</c> subcommand that runs the archiver of continuous backups. An older image rejects it, and
-    /// names it in the error.
-    /// </summary>
+    /// <summary>The <c>slotwise job</c> subcommand that runs the archiver of continuous backups.</summary>
     public const string Command = "archiver";
 
     public const string OrdersKey = "orders.json";

@@ -23,10 +23,6 @@ public static class FollowerObjects
     public const string CertificateDirectory = "/etc/slotwise/certificate";
     public const string BindingDirectory = "/etc/slotwise/binding";
 
-    /// <summary>The hint for a failing follower pod whose spec.follow has fields that older images misread.</summary>
-    public const string NewerImageHint =
-        "an image of an earlier release knows neither URLs nor database and keys: remove or update spec.follow.image";
-
     const string Application = "redis-follower";
 
     /// <summary>Replaces a pod on an unreachable node after 30 s, instead of the default five minutes.</summary>

@@ -14,13 +14,6 @@ public sealed record JobTask(string Namespace, string Cluster, BackupStore Store
 
     public BackupsToKeep? Keep { get; init; }
 
-    /// <summary>
-    /// The limits for deleting old backups, used if some backups are pinned (exempt from deletion). <see cref="Keep"/>
-    /// is then null, so that an older Job image, which is unaware of pins, deletes nothing.
-    /// </summary>
-    [JsonPropertyName("keepBesidePins")]
-    public BackupsToKeep? KeepUnpinned { get; init; }
-
     [JsonPropertyName("spare")]
     public RetentionExemptions? Exemptions { get; init; }
 
@@ -111,15 +104,6 @@ public sealed record JobSource(string? Id, string? Cluster, IReadOnlyList<string
     public IReadOnlyList<string>? Keys { get; init; }
 
     public bool? StartEmptyIfNoBackup { get; init; }
-
-    /// <summary>The name of a used field that older Job images (commit f3a98a99) would ignore; null if none.</summary>
-    [JsonIgnore]
-    public string? FieldNeedingNewImage =>
-        Time is not null ? "restoreFrom.time"
-        : Database is not null ? "restoreFrom.database"
-        : Keys is [_, ..] ? "restoreFrom.keys"
-        : StartEmptyIfNoBackup == true ? "restoreFrom.startEmptyIfNoBackup"
-        : null;
 
     /// <param name="backup">The stored backup of the RedisBackup that the restore's spec names; null if none.</param>
     public static JobSource Of(RedisClusterRestore source, StoredBackup? backup) =>

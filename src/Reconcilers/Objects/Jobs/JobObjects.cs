@@ -13,19 +13,12 @@ public static class JobObjects
     public const string LoaderDirectory = "/loader";
 
     /// <summary>
-    /// A command-line option that older Job images reject. Its value names a spec field that they would silently
-    /// ignore, so the Job fails and its error quotes that field.
+    /// The option that names the operator's <see cref="Version"/>. An image of another version rejects it, as it might
+    /// ignore fields of its task, such as those that protect keys and backups from deletion.
     /// </summary>
-    public const string NewerImageOption = "--needs-a-newer-job-image-for";
+    public const string VersionOption = "--operator-version";
 
-    /// <summary>The command-line option of a RedisRestore's Job. An image without that feature rejects it.</summary>
-    public const string InPlaceOption = "--in-place";
-
-    /// <summary>
-    /// A Job option that older images reject. Without it, they would ignore the restore's <c>spec.except</c> and delete
-    /// the keys that it protects.
-    /// </summary>
-    public const string ExceptOption = "--needs-a-newer-job-image-for-except";
+    public static readonly string Version = typeof(JobObjects).Assembly.GetName().Version!.ToString(3);
 
     /// <summary>The user ID of the operator's image.</summary>
     internal const int UserId = 1654;
@@ -200,35 +193,13 @@ public static class JobObjects
     {
         Name = Container,
         Image = settings.Image,
-        Args = task.InPlace is { Except: [_, ..] } ? ["job", InPlaceOption, ExceptOption]
-            : task.InPlace is not null ? ["job", InPlaceOption]
-            : FindFieldNeedingNewImage(task) is { } field ? ["job", $"{NewerImageOption}={field}"]
-            : ["job"],
+        Args = ["job", $"{VersionOption}={Version}"],
         Env =
         [
             EnvVar(JobTask.Variable, JsonSerializer.Serialize(task, JobJson.Default.JobTask)),
             .. CredentialVariables(task),
         ],
         Resources = settings.Resources ?? Resources("100m", $"{128 + (12 * Math.Max(0, shards - 3))}Mi"),
-    };
-
-    /// <summary>
-    /// Returns a field that the Job's task uses and that older Job images (as of commit f3a98a99) do not support; null
-    /// if there is none.
-    /// </summary>
-    static string? FindFieldNeedingNewImage(JobTask task) => task switch
-    {
-        { Source: null, Store.S3.KmsKeyId: not null } => "s3.kmsKeyId",
-        { Source: null, Store.S3.ServerSideEncryption: not null } => "s3.serverSideEncryption",
-        { Store.Azure.Endpoint: not null } => "azure.endpoint",
-
-        // An older image would leave these fields out when it reports which store it wrote to, and a later restore uses
-        // that report to reach the store.
-        { Source: null, Store.S3.CredentialsSecret: { } keys }
-            when (keys.AccessKeyIdKey ?? keys.SecretAccessKeyKey ?? keys.SessionTokenKey) is not null =>
-            "s3.credentialsSecret",
-        { Source: null, Store.Azure.CredentialsSecret.ConnectionStringKey: not null } => "azure.credentialsSecret",
-        _ => task.Source?.FieldNeedingNewImage,
     };
 
     internal static IEnumerable<(string Path, V1Volume Volume)> VolumesOf(JobTask task)

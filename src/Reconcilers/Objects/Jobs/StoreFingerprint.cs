@@ -1,8 +1,8 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// Describes a backup store as text, whose hash identifies the store in Jobs' reports. RedisBackups keep that hash and
-/// older images compute it, so the text must stay exactly as the records' ToString printed it at commit f3a98a99.
+/// Describes a backup store as text, whose hash identifies the store in Jobs' reports. RedisBackups keep that hash, so
+/// the text must never change.
 /// </summary>
 static class StoreFingerprint
 {

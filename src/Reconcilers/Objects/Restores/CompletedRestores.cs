@@ -17,24 +17,15 @@ public sealed record CompletedRestores(string Hashes)
 
     string[] Entries => Hashes.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
+    /// <remarks>Formats 23 to 25 stored some hashes a second time with a minus sign, which cancels them.</remarks>
     public bool Contains(RedisRestore restore)
     {
         var hash = HashOf(restore.Metadata.Name!, RestoreRun.SpecHashOf(restore));
         return Entries.Count(word => word == hash) > Entries.Count(word => word == $"-{hash}");
     }
 
-    /// <summary>
-    /// Adds a completed restore. Operator release 4 hashes the spec without newer fields such as <c>spec.except</c>. If
-    /// that hash differs, it is added too, so that a downgraded operator does not repeat the restore. It is followed by
-    /// a copy with a minus sign, which cancels it for later releases and which release 4 ignores.
-    /// </summary>
-    public CompletedRestores Add(RestoreRun run)
-    {
-        string[] legacy =
-            run.LegacySpecHash is { } specHash ? [HashOf(run.Name, specHash), $"-{HashOf(run.Name, specHash)}"] : [];
-        return new(
-            string.Join(' ', Entries.Concat(legacy).Append(HashOf(run.Name, run.SpecHash)).TakeLast(Capacity)));
-    }
+    public CompletedRestores Add(RestoreRun run) =>
+        new(string.Join(' ', Entries.Append(HashOf(run.Name, run.SpecHash)).TakeLast(Capacity)));
 
     static string HashOf(string name, string specHash) => ContentHash.Of($"{name} {specHash}");
 }

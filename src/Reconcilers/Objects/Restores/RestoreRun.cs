@@ -21,12 +21,6 @@ public sealed record RestoreRun(
         Lasts.WithObject,
         new(Parse, run => JsonSerializer.Serialize(run, JobJson.Default.RestoreRun)));
 
-    /// <summary>
-    /// The spec's hash as operator release 4 computes it, ignoring newer fields; null if the spec uses none of them.
-    /// </summary>
-    [JsonPropertyName("releasedOrder")]
-    public string? LegacySpecHash { get; init; }
-
     public RestoreStage Stage { get; init; }
 
     public bool IsExact { get; init; }
@@ -89,11 +83,8 @@ public sealed record RestoreRun(
     public static RestoreRun Begin(RedisRestore restore, RedisCluster cluster, DateTimeOffset now)
     {
         var id = ContentHash.Of($"{cluster.Metadata.Uid} {restore.Metadata.Uid} {SpecHashOf(restore)} {now:O}");
-        var spec = restore.Spec with { Except = null, From = restore.Spec.From with { EncryptionSecret = null } };
-        var legacyHash = SpecHashOf(restore with { Spec = spec });
         return new(restore.Metadata.Name!, restore.Metadata.Uid!, SpecHashOf(restore), id, now)
         {
-            LegacySpecHash = legacyHash == SpecHashOf(restore) ? null : legacyHash,
             IsExact = restore.Spec.Mode == RestoreMode.Exact,
             HasLoader = restore.Spec.From.Time is not null,
         };

@@ -2,8 +2,8 @@ namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
 /// The scripts of one release in a cluster's ConfigMap. A set never changes, so a running pod keeps its scripts
-/// whichever operator is installed. Set 0 has the plain names, which the pods of all releases mount. A later set has
-/// keys such as <c>scripts-1.start.sh</c>, and a pod template that asks for the set mounts them over the plain names.
+/// whichever operator is installed. Set 0 has the plain names. A later set has keys such as
+/// <c>scripts-1.start.sh</c>, and a pod template that asks for the set mounts them over the plain names.
 /// </summary>
 /// <param name="Number">The set's sequence number within its cluster.</param>
 /// <param name="IsUntried">Whether no pod has been ready with these scripts yet.</param>
@@ -11,15 +11,7 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
 {
     const string Prefix = "scripts-";
 
-    /// <summary>
-    /// Whether the operator has just upgraded this set's gate.sh, so that some pods may still mount the old one.
-    /// </summary>
-    public bool HasNewGate { get; init; }
-
-    /// <summary>When the operator upgraded gate.sh in the ConfigMap, which pods see later; null until then.</summary>
-    public DateTimeOffset? NewGateSince { get; init; }
-
-    public ScriptAnnotation Annotation => new(Number, Scripts.Hash, IsUntried, NewGateSince);
+    public ScriptAnnotation Annotation => new(Number, Scripts.Hash, IsUntried);
 
     /// <summary>The ConfigMap entries that store this version of the pod scripts, one for each script.</summary>
     public IEnumerable<KeyValuePair<string, string>> Entries =>
@@ -28,10 +20,7 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
     public static string KeyOf(int number, string script) =>
         number == 0 ? script : string.Create(CultureInfo.InvariantCulture, $"{Prefix}{number}.{script}");
 
-    /// <summary>
-    /// Reads all versions of the pod scripts in a ConfigMap, ordered by number. Earlier releases recorded no hash of
-    /// them in an annotation, so their scripts count as unedited, and only get the <see cref="ScriptMigrations"/>.
-    /// </summary>
+    /// <summary>Reads all versions of the pod scripts in a ConfigMap, ordered by number.</summary>
     /// <param name="own">This release's scripts. They replace a version that was edited by hand.</param>
     public static IReadOnlyList<ScriptSet> ReadAll(V1ConfigMap map, PodScripts own)
     {
@@ -44,13 +33,7 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
                let entry = entries.FirstOrDefault(entry => entry.Number == number)
                let found = Read(data, number, own)
                let isEdited = entry is not null && entry.Hash != found.Hash
-               let scripts = isEdited || found == own ? own : ScriptMigrations.Apply(found, own)
-               let since = entry?.NewGateSince
-               select new ScriptSet(number, scripts, IsUntried: entry?.IsUntried == true)
-               {
-                   HasNewGate = since is not null || (!isEdited && scripts.SupportsNodeIds && !found.SupportsNodeIds),
-                   NewGateSince = since,
-               }
+               select new ScriptSet(number, isEdited ? own : found, IsUntried: entry?.IsUntried == true),
         ];
     }
 

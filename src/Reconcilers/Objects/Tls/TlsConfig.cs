@@ -73,7 +73,7 @@ public sealed record TlsConfig(TlsSettings? Settings, DateTimeOffset Since)
     /// <summary>Formats tls.conf: the operator's records as comments, then the servers' TLS directives.</summary>
     /// <remarks>
     /// The scripts use TLS if they find its directives in lower case, while servers ignore case. So an internal file
-    /// has them in upper case, which keeps the scripts of every release on the plaintext port.
+    /// has them in upper case, which keeps the scripts on the plaintext port.
     /// </remarks>
     public override string ToString() => string.Concat(
     [

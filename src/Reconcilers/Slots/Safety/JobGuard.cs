@@ -103,9 +103,8 @@ sealed class JobGuard
     async Task AbortAsync(ServerReference behind)
     {
         var abort = SlotJobCommands.AbortImports(Job.Method);
-        var replies = await GuardPermissions.SendAsync(
-            commands => _context.ExecuteAsync(Job.Target.Server, _ => null, commands, default), [abort]);
-        if (replies is not null && abort.Read(replies[0]) > 0)
+        var answer = await _context.ExecuteAsync(Job.Target.Server, _ => null, [abort], default);
+        if (answer.Replies is [var reply] && abort.Read(reply) > 0)
         {
             _report($"cancelled the migration job to {Job.Target}, as its replica {behind} fell behind. "
                 + "The slots stay where they are, and move when the replica has caught up");

@@ -82,10 +82,7 @@ public sealed record ClusterCaches
             ? []
             : [new(cluster.Metadata.NamespaceProperty!, ClusterNames.Certificate(cluster.Metadata.Name!))];
 
-    /// <summary>
-    /// Returns the name of the gateway Deployment to watch; none unless the cluster is exposed to external clients, as
-    /// the RBAC roles of older releases forbid that watch.
-    /// </summary>
+    /// <summary>Returns the name of the gateway Deployment to watch; none unless the cluster is exposed.</summary>
     public static IEnumerable<NamespacedName> GatewaysOf(RedisCluster cluster) => cluster.Spec.IsExposed
         ? [new(cluster.Metadata.NamespaceProperty!, ClusterNames.Gateway(cluster.Metadata.Name!))]
         : [];

@@ -71,10 +71,8 @@ public sealed record JobRun(V1Job Job, IReadOnlyList<V1Pod> Pods)
     public string Problem => $"Job {Job.Metadata.Name}: " + Containers.LastOrDefault()?.State switch
     {
         { Terminated.Reason: "OOMKilled" } => "its pod ran out of memory: raise job.resources.limits.memory",
-        { Terminated.Message: { } log } when log.Split($"{JobObjects.NewerImageOption}=") is [_, var quoted, ..] =>
-            $"its image is too old for {quoted.Split('\'')[0]}: remove job.image, or name a newer one",
-        { Terminated.Message: { } log } when log.Contains($"'{JobObjects.InPlaceOption}'", StringComparison.Ordinal) =>
-            "its image is too old for a RedisRestore: name a newer one in spec.from.job.image",
+        { Terminated.Message: { } log } when log.Contains(JobObjects.VersionOption, StringComparison.Ordinal) =>
+            $"its image is not Slotwise {JobObjects.Version}, like the operator: remove job.image, or update it",
         { Terminated: { } exit } =>
             $"its pod terminated with exit code {exit.ExitCode} {exit.Message?.Split('\n')[0]}".Trim(),
         { Waiting: { } wait } => wait.Message ?? "its pod is still being created: check the pod's events and volumes",

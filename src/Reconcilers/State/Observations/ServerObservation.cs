@@ -33,9 +33,6 @@ public sealed record ServerObservation(
     /// <summary>The server's ACL users; null if the operator does not manage them, or may not list them.</summary>
     public IReadOnlyList<AclUser>? Users { get; init; }
 
-    /// <summary>Whether ACL LIST is denied to the operator, as an earlier release started the server.</summary>
-    public bool DeniesAclList { get; init; }
-
     /// <summary>The hash of the password that the server sends to its master; null if not queried.</summary>
     public string? MasterAuthHash { get; init; }
 

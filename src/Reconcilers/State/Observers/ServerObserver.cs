@@ -37,12 +37,6 @@ sealed class ServerObserver(
 
     readonly ClusterNodesLineCache _lines = new();
 
-    /// <summary>
-    /// The operator's login with the new password during a password rotation; otherwise null. The start script
-    /// (gate.sh) of an earlier release accepts only this one.
-    /// </summary>
-    public RedisCredentials? NextCredentials { get; init; }
-
     public bool WantsCounters { get; init; }
 
     public async Task<PodObservation> QueryAsync(PodObservation pod)
@@ -130,12 +124,10 @@ sealed class ServerObserver(
             return pod with { WhyNoAnswer = "the server does not list itself in CLUSTER NODES" };
         }
 
-        // A server started by an earlier release may have an ACL that denies this command.
-        var method = replies[3].IsError ? SlotMoveMethod.SetSlot : SlotJobCommands.Method.Read(replies[3]);
+        var method = SlotJobCommands.Method.Read(replies[3]);
         var clusterInfo = ClusterCommands.Info.Read(replies[1]);
         var directives = config.Read(replies[4]);
         var masterAuth = directives.GetValueOrDefault(Credentials.MasterAuthDirective);
-        var deniesAclList = listsUsers && replies[5].ErrorCode == "NOPERM";
         var server = new ServerObservation(identity, info, clusterInfo, nodes)
         {
             Config = masterAuth is null ? directives : WithoutPassword(directives),
@@ -143,8 +135,7 @@ sealed class ServerObserver(
             MoveMethod = method,
             Volume = VolumeReport.Read(directives, info),
             Jobs = await QueryJobsAsync(connection, method),
-            DeniesAclList = deniesAclList,
-            Users = listsUsers && !deniesAclList
+            Users = listsUsers && replies[5].ErrorCode != "NOPERM"
                 ? [.. ServerCommands.AclList.Read(replies[5]).Select(AclUser.Parse).OfType<AclUser>()]
                 : null,
         };
@@ -177,12 +168,9 @@ sealed class ServerObserver(
             return null;
         }
 
-        var attempts = from endpoint in endpoints.DistinctBy(endpoint => endpoint.Port)
-                       from login in new[] { credentials, NextCredentials }.OfType<RedisCredentials>()
-                       select (endpoint, login);
-        foreach (var (endpoint, login) in attempts)
+        foreach (var endpoint in endpoints.DistinctBy(endpoint => endpoint.Port))
         {
-            if (await QueryGateAsync(pod with { Endpoint = endpoint }, login) is { } answer)
+            if (await QueryGateAsync(pod with { Endpoint = endpoint }) is { } answer)
             {
                 return answer;
             }
@@ -191,9 +179,9 @@ sealed class ServerObserver(
         return null;
     }
 
-    async Task<PodObservation?> QueryGateAsync(PodObservation pod, RedisCredentials login)
+    async Task<PodObservation?> QueryGateAsync(PodObservation pod)
     {
-        var gate = redis.Get(pod.Endpoint!.Value with { Port = ClusterPorts.Gate }, pod.Uid + "/gate", login);
+        var gate = redis.Get(pod.Endpoint!.Value with { Port = ClusterPorts.Gate }, pod.Uid + "/gate", credentials);
         try
         {
             RedisCommand[] queries = [Info, GetWaitReason, GetExitedPredecessor];

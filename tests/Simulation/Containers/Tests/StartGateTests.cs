@@ -24,21 +24,12 @@ public sealed class StartGateTests
     {
         var (situation, expected) = GateSituations.Find(name);
         var config = situation.Config.ToDictionary(entry => entry.Name, entry => (IntOrString)entry.Value);
-        var world = ClusterCase.Formed(
-            situation.Shards,
-            situation.Replicas,
-            spec => ClusterCase.WithVolumes(spec) with { Config = config },
-            keys: situation.HasKeys ? 10 : 0,
-            scripts: situation.IsUpgraded ? ReleasedScripts.Second : null);
-        if (situation.IsUpgraded)
-        {
-            world.Scripts = ConfigMaps.Scripts;
-            world.Pass();
-            world.Wait(105);
-            world.Pass();
-            world.Wait(90);
-        }
-
+        var world = new ClusterCase();
+        world.Containers.RandomIdsUntil = situation.HasOldIds ? TimeSpan.MaxValue : TimeSpan.Zero;
+        world.Form(ClusterCase.NewCluster(
+            situation.Shards, situation.Replicas, spec => ClusterCase.WithVolumes(spec) with { Config = config }));
+        world.Fill(situation.HasKeys ? 10 : 0);
+        world.Containers.RandomIdsUntil = TimeSpan.Zero;
         if (situation.HasService)
         {
             world.Change(spec => spec with { Announce = AnnouncedAddresses.ServiceAddresses });

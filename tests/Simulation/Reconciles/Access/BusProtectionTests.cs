@@ -76,88 +76,9 @@ public sealed class BusProtectionTests
         Assert.All(world.Servers, server => Assert.NotNull(server.Tls.OnBus));
     }
 
-    /// <summary>Pods of an earlier release start only with that line.</summary>
-    [Fact]
-    public void A_line_in_the_shared_file_stays_until_the_user_removes_it_and_no_pod_is_replaced()
+    static ClusterCase Formed(Func<RedisClusterSpec, RedisClusterSpec> change)
     {
-        var world = Formed(spec => With(spec, TlsMode.Optional, "yes"));
-        var servers = world.Servers;
-
-        world.Change(spec => With(spec, tls: null, "no"));
-        world.Settle();
-        Assert.Contains($"{BusProtection.Directive} no", SharedFile(world), StringComparison.Ordinal);
-        world.Change(spec => With(spec, tls: null, given: null));
-        world.Settle();
-
-        Assert.DoesNotContain(BusProtection.Directive, SharedFile(world), StringComparison.Ordinal);
-        Assert.Equal(servers, world.Servers);
-    }
-
-    [Fact]
-    public void A_cluster_that_an_earlier_release_could_not_start_is_mended()
-    {
-        var world = new ClusterCase { Scripts = EarlierScripts };
-        world.Create(ClusterCase.NewCluster(1, 1, spec => spec with { Image = Protected }));
-        world.Run(30);
-        Assert.Empty(world.Servers);
-        world.Patch<V1ConfigMap>(
-            ClusterNames.ConfigMap(ClusterCase.Key.Name),
-            """{"metadata": {"annotations": {"slotwise.dev/scripts": null}}}""");
-
-        world.Scripts = ConfigMaps.Scripts;
-        world.Settle(within: 300);
-
-        world.AssertWhole(1, 1);
-    }
-
-    [Fact]
-    public void A_cluster_that_its_user_mended_with_the_directive_is_not_restarted()
-    {
-        var world = new ClusterCase { Scripts = EarlierScripts };
-        world.Create(ClusterCase.NewCluster(1, 1, spec => spec with { Image = Protected }));
-        world.Run(5);
-        var map = ClusterNames.ConfigMap(ClusterCase.Key.Name);
-        var file = new JsonObject { [ConfigMaps.RedisConfKey] = $"{BusProtection.Directive} no\n{SharedFile(world)}" };
-        world.Patch<V1ConfigMap>(map, new JsonObject { ["data"] = file }.ToJsonString());
-        world.Change(spec => With(spec, tls: null, "no"));
-        world.WaitUntil(() => world.Servers.Count == 2, within: 300);
-        world.Wait(10);
-        world.Settle();
-        var servers = world.Servers;
-        Assert.All(world.Caches.Pods.List(), pod => Assert.NotNull(pod.Status!.ContainerStatuses![0].LastState));
-
-        world.Scripts = ConfigMaps.Scripts;
-        world.Run(120);
-
-        Assert.Equal(servers, world.Servers);
-    }
-
-    [Fact]
-    public void Scripts_of_an_earlier_release_stay_until_a_server_does_not_start_with_them()
-    {
-        var world = Formed(spec => With(spec, TlsMode.Optional, given: null), EarlierScripts);
-        var servers = world.Servers;
-        world.Scripts = ConfigMaps.Scripts;
-        world.Change(spec => spec with { Tls = null });
-        world.Run(150);
-        Assert.Equal(servers, world.Servers);
-
-        world.Master(0).Kill();
-        world.Run(30);
-        world.Settle(within: 300);
-
-        world.AssertWhole(1, 1);
-        Assert.All(world.Caches.Pods.List(), pod => Assert.Equal(1, PodTemplates.ScriptSetOf(pod.Metadata)));
-    }
-
-    static PodScripts EarlierScripts => new(new(ConfigMaps.Scripts.Files.ToDictionary(), StringComparer.Ordinal)
-    {
-        [ConfigMaps.StartScript] = "# Asks no server about its bus.\n",
-    });
-
-    static ClusterCase Formed(Func<RedisClusterSpec, RedisClusterSpec> change, PodScripts? scripts = null)
-    {
-        var world = new ClusterCase { Scripts = scripts ?? ConfigMaps.Scripts };
+        var world = new ClusterCase();
         world.Create(Certificates.Secret(ClusterCase.Key.Namespace, Certificates.First));
         world.Form(ClusterCase.NewCluster(1, 1, spec => change(spec with { Image = Protected })));
         world.Fill(20);

@@ -2,7 +2,6 @@ using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Simulation.Redis.Server;
-using Slotwise.Simulation.Takeover;
 
 namespace Slotwise.Simulation.Reconciles.Access;
 
@@ -10,12 +9,11 @@ namespace Slotwise.Simulation.Reconciles.Access;
 public sealed class FirstPasswordTests
 {
     [Theory]
-    [InlineData("0s", false)]
-    [InlineData("30s", false)]
-    [InlineData("0s", true)]
-    public void A_server_that_restarts_right_after_its_first_password_comes_up_with_it(string grace, bool isEarlier)
+    [InlineData("0s")]
+    [InlineData("30s")]
+    public void A_server_that_restarts_right_after_its_first_password_comes_up_with_it(string grace)
     {
-        var world = isEarlier ? RecordedCluster.Restore("settled") : ClusterCase.Formed();
+        var world = ClusterCase.Formed();
 
         world.Change(spec => spec with { Auth = new RedisClusterAuth { Enabled = true, GracePeriod = grace } });
         world.RunUntil(() => !world.Servers.All(IsOpen), within: 200);
@@ -112,5 +110,5 @@ public sealed class FirstPasswordTests
     static List<string> Warnings(ClusterCase world) =>
         world.Events.FindAll(line => line.StartsWith("Warning PasswordSwitchedOff", StringComparison.Ordinal));
 
-    static bool IsOpen(ServerProcess server) => server.Users!.LetsInWithoutPassword(AclUser.Default);
+    internal static bool IsOpen(ServerProcess server) => server.Users!.LetsInWithoutPassword(AclUser.Default);
 }

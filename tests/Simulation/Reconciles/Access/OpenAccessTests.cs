@@ -1,7 +1,6 @@
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Simulation.Redis.Server;
-using Slotwise.Simulation.Takeover;
 
 namespace Slotwise.Simulation.Reconciles.Access;
 
@@ -39,19 +38,6 @@ public sealed class OpenAccessTests
         Assert.True(operatorDies || world.Events.Count(line => line.StartsWith(Started)) == 1);
         Assert.True(operatorDies || world.Events.Exists(line => line.Contains("UnknownUsersDeleted")));
         world.AssertServed();
-    }
-
-    [Fact]
-    public void A_cluster_of_the_first_release_gets_a_new_replication_password()
-    {
-        var world = RecordedCluster.Restore("settled");
-        var (read, servers) = (MasterAuth(world.Replica(0)), world.Servers);
-
-        RequirePassword(world);
-        world.Settle();
-
-        Assert.Equal(servers, world.Servers);
-        Assert.DoesNotContain(servers, server => Replicates(server, read));
     }
 
     [Fact]

@@ -4,7 +4,6 @@ using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
 using Slotwise.Simulation.Redis.Server;
-using Slotwise.Simulation.Takeover;
 
 namespace Slotwise.Simulation.Reconciles.Access;
 
@@ -35,45 +34,6 @@ public sealed class OwnPasswordTests
         Assert.Equal(servers, world.Servers);
         Assert.Equal(operatorDies, world.Deaths > 0);
         Assert.DoesNotContain(world.Events, line => line.Contains("new-operator", StringComparison.Ordinal));
-    }
-
-    /// <summary>Its scripts read the edited keys, and its servers do not let the operator manage users.</summary>
-    [Fact]
-    public void They_are_replaced_in_a_cluster_of_the_first_release()
-    {
-        var world = RecordedCluster.Restore("settled");
-        world.Settle();
-        var (old, servers) = (InUse(world), world.Servers);
-
-        Edit(world, "new");
-        world.RunUntil(() => AssertWorks(world) && IsOver(world, "new"), within: 400);
-        world.Settle();
-
-        AssertReplaced(world, old, "new");
-        Assert.Equal(servers, world.Servers);
-    }
-
-    [Fact]
-    public void A_gate_of_the_first_release_is_heard_before_the_new_password_is_in_use()
-    {
-        var world = RecordedCluster.Restore("settled");
-        world.Settle();
-        var old = InUse(world);
-        Edit(world, "new");
-        world.Run(2);
-        world.Wait(90);
-
-        var master = world.Master(0);
-        world.CutApart();
-        master.Setup.Volume.TryWrite(Containers.VolumeMarks.MemoryOnly, "");
-        world.End(master);
-        world.Wait(5);
-
-        var observer = new ClusterObserver(world.Caches, world.Redis.NodesFor("operator"), world.Simulator.Time);
-        IReadOnlyList<PodObservation> pods = [];
-        world.Simulator.Run(async () => pods = (await observer.ObserveAsync(world.Cluster, default)).Pods);
-        Assert.Equal(old, InUse(world));
-        Assert.Equal(master.Name, Assert.Single(pods, pod => pod.IsAtGate).Name);
     }
 
     [Fact]

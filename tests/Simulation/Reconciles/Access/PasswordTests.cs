@@ -173,25 +173,6 @@ public sealed class PasswordTests
         Assert.DoesNotContain("user app", File(roll.World), StringComparison.Ordinal);
     }
 
-    /// <summary>Its user has no right to manage others there.</summary>
-    [Fact]
-    public void Servers_of_an_earlier_release_are_changed_without_a_restart()
-    {
-        var roll = new Roll(3, 1);
-        foreach (var server in roll.World.Servers)
-        {
-            var secret = roll.World.Caches.Secrets.Get(ClusterCase.Key with { Name = "orders-credentials" });
-            var password = Credentials.Read(secret, CredentialKeys.PasswordOf(Credentials.OperatorUser).Name)!;
-            Assert.Null(server.Users!.Set(Credentials.OperatorUser, ["reset", "on", ServerUsers.Hash(password), "+acl|load"]));
-        }
-
-        roll.World.Change(spec => spec with { Auth = new RedisClusterAuth { Enabled = true, GracePeriod = "0s" } });
-        roll.World.Settle();
-
-        AssertPassword(roll.World, Generated(roll.World));
-        Assert.Empty(roll.Ended);
-    }
-
     static void AssertPassword(ClusterCase world, string password)
     {
         Assert.All(world.Servers, server => Assert.False(server.Users!.LetsInWithoutPassword("default")));

@@ -13,9 +13,6 @@ public sealed class TlsTests
     static readonly RedisClusterTls Required = new() { SecretName = Certificates.SecretName, ClientCertificates = ClientCertificates.Required };
     static readonly RedisClusterTls Optional = Required with { Mode = TlsMode.Optional };
 
-    static readonly PodScripts WithoutNewProbe = ReleasedScripts.Second.With(
-        ConfigMaps.ProbeScript, ConfigMaps.Scripts.Files[ConfigMaps.ProbeScript].Replace("trust_new_roots", "true"));
-
     [Fact]
     [Trait("Suite", "Long")]
     public void It_is_switched_on_gets_a_new_root_and_is_switched_off_though_the_operator_dies_at_every_write()
@@ -101,52 +98,6 @@ public sealed class TlsTests
         Assert.Equal(servers, world.Servers);
     }
 
-    [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    [Trait("Suite", "Long")]
-    public void Servers_of_the_second_release_get_the_new_probe_before_their_certificate_ends(int replicas)
-    {
-        var world = Encrypted(Certificates.Overdue, scripts: WithoutNewProbe, replicas: replicas);
-        var old = world.Servers;
-
-        world.Scripts = ConfigMaps.Scripts;
-        if (replicas == 0)
-        {
-            world.RunUntil(() => world.Condition("Stalled").Reason == "WouldLoseKeys");
-            world.Change(spec => spec with { ReplicasPerShard = 1 });
-        }
-
-        world.Settle();
-        Assert.Empty(world.Servers.Intersect(old));
-        world.Wait(720);
-        world.Pass();
-        SetCertificate(world, Certificates.OfSecondRoot);
-        world.Settle();
-
-        AssertShown(world, Certificates.OfSecondRoot);
-        world.AssertNoKeyLost();
-    }
-
-    [Theory]
-    [InlineData(Certificates.UnderAThirdLeft, ClientCertificates.Required, 0)]
-    [InlineData(Certificates.ShortLived, ClientCertificates.Optional, 0)]
-    [InlineData(Certificates.ShortLived, ClientCertificates.Required, 600)]
-    public void Servers_of_the_second_release_stay_where_a_restart_is_needless_or_too_late(
-        string certificate, ClientCertificates clients, int secondsUntilUpgrade)
-    {
-        var world = Encrypted(certificate, clients, WithoutNewProbe);
-        var old = world.Servers;
-        world.Wait(secondsUntilUpgrade);
-
-        world.Scripts = ConfigMaps.Scripts;
-        world.Pass();
-        world.Wait(105);
-        world.Run(20);
-
-        Assert.Equal(old, world.Servers);
-    }
-
     [Fact]
     public void It_is_switched_off_after_the_certificate_has_expired()
     {
@@ -229,10 +180,9 @@ public sealed class TlsTests
     static ClusterCase Encrypted(
         string certificate,
         ClientCertificates clients = ClientCertificates.Required,
-        PodScripts? scripts = null,
         int replicas = 1)
     {
-        var world = new ClusterCase { Scripts = scripts ?? ConfigMaps.Scripts };
+        var world = new ClusterCase();
         SetCertificate(world, certificate);
         world.Form(ClusterCase.NewCluster(
             2, replicas, spec => spec with { Tls = Required with { ClientCertificates = clients } }));

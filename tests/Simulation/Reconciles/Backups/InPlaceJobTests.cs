@@ -83,7 +83,7 @@ public sealed class InPlaceJobTests
         _jobs.Course = JobCourse.EndsWell;
         Await("first", "Completed");
 
-        Assert.True(Assert.Single(_jobs.AfterRestores) is { Keep: null, KeepUnpinned: null, IsPinned: false });
+        Assert.True(Assert.Single(_jobs.AfterRestores) is { Keep: null, IsPinned: false });
         AssertOpen(finished: 1);
         _world.Delete<RedisBackup>(Assert.Single(_world.Kubernetes.Store.List<RedisBackup>()).Metadata.Name!);
         AssertOpen(finished: 1);

@@ -10,14 +10,11 @@ public sealed class ResizeTests
     readonly ClusterCase _world = new();
 
     [Theory]
-    [InlineData("512Mi", false)]
-    [InlineData("128Mi", false)]
-    [InlineData("512Mi", true)]
-    public void No_server_restarts_or_has_too_high_a_maxmemory_under_an_operator_that_dies(string limit, bool isOld)
+    [InlineData("512Mi")]
+    [InlineData("128Mi")]
+    public void No_server_restarts_or_has_too_high_a_maxmemory_under_an_operator_that_dies(string limit)
     {
-        _world.IsFirstRelease = isOld;
         Form(_ => true);
-        _world.IsFirstRelease = false;
         _world.CrashAtEveryWrite();
 
         Assert.Empty(Resize(Tenants.Limit(limit)));

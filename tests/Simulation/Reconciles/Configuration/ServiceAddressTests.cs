@@ -2,7 +2,6 @@ using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Objects;
-using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Simulation.Kubernetes.Objects;
 using Slotwise.Simulation.Redis.Server;
 
@@ -16,12 +15,10 @@ public sealed class ServiceAddressTests
     [InlineData(2, 1, true)]
     [InlineData(1, 0, false)]
     [Trait("Suite", "Long")]
-    public void A_cluster_of_the_second_release_switches_on_and_off_without_a_restart(
-        int shards, int replicas, bool crashes)
+    public void A_cluster_switches_on_and_off_without_a_restart(int shards, int replicas, bool crashes)
     {
-        var world = ClusterCase.Formed(shards, replicas, scripts: ReleasedScripts.Second);
+        var world = ClusterCase.Formed(shards, replicas);
         var servers = world.Servers;
-        world.Scripts = ConfigMaps.Scripts;
         if (crashes)
         {
             world.CrashAtEveryWrite();
@@ -34,13 +31,6 @@ public sealed class ServiceAddressTests
 
         world.Settle();
         AssertAllAtServices(world);
-
-        // An operator of commit 6c6a79b reads these as directives that go back to their defaults.
-        var map = Assert.Single(world.Caches.ConfigMaps.List());
-        var usersPart = map.Data![ConfigMaps.RedisConfKey].Split("\n\n")[0];
-        var defaults = DirectiveAnnotation.Of(map).Defaults;
-        Assert.Contains("\ncluster-announce-bus-port 0\ncluster-announce-ip \"\"\n", usersPart);
-        Assert.Equal(("0", ""), (defaults["cluster-announce-bus-port"], defaults["cluster-announce-ip"]));
 
         world.Change(spec => spec with { Announce = null });
         world.Settle();

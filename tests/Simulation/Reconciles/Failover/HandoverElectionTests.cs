@@ -37,22 +37,6 @@ public sealed class HandoverElectionTests
     }
 
     [Fact]
-    public void It_also_waits_on_servers_that_an_earlier_release_has_started()
-    {
-        var world = ClusterCase.Formed(change: Patient);
-        var (master, replica) = (world.Master(0), world.Replica(0));
-        world.Tell(master, "ACL", "SETUSER", Credentials.OperatorUser, "-cluster|links");
-        var link = HangLink(master, replica);
-
-        Request(world, replica);
-        world.Run(8);
-        Assert.Empty(world.Failovers);
-
-        link.Node!.Link = null;
-        world.RunUntil(() => replica.View.IsMaster, within: 4);
-    }
-
-    [Fact]
     public void It_does_not_wait_for_a_link_that_the_majority_does_not_need()
     {
         var world = ClusterCase.Formed(change: Patient);

@@ -366,15 +366,11 @@ public sealed class FollowingTests
     }
 
     [Fact]
-    public void A_choice_gives_an_earlier_image_no_orders_and_holds_back_only_the_closing_of_the_source()
+    public void A_choice_holds_back_only_the_closing_of_the_source()
     {
-        var chosen = Source with { Database = 1, Keys = ["cart:*"], Image = "slotwise:3" };
+        var chosen = Source with { Database = 1, Keys = ["cart:*"] };
         Create(chosen);
-        var earlier = new FollowTask("", "", WriteRecord.Read(Secret("orders-credentials"))!.Run!, Source);
-        Assert.DoesNotContain(earlier.OrdersKey(), Secret("orders-slotwise-follower")!.Data!.Keys);
         Report(FollowPhase.Streaming);
-        Await("Stalled", "FollowerSilent");
-        Assert.Contains(FollowerObjects.NewerImageHint, _world.Condition("Following").Message);
 
         Order(way: null, "NoFindings");
         Assert.Matches("7 keys stay behind.*--writers-stopped", _world.Condition("Promotable").Message);

@@ -2,7 +2,6 @@ using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Redis;
-using Slotwise.Simulation.Takeover;
 
 namespace Slotwise.Simulation.Reconciles.Restoring;
 
@@ -97,19 +96,16 @@ public sealed class RestoreTests
         Assert.Equal(passwords, Passwords(world));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Orphans_are_taken_over_without_a_restart_and_then_replaced_without_a_loss(bool isFirstRelease)
+    [Fact]
+    public void Orphans_are_taken_over_without_a_restart_and_then_replaced_without_a_loss()
     {
-        var world = new ClusterCase { IsFirstRelease = isFirstRelease };
+        var world = new ClusterCase();
         world.Form(ClusterCase.NewCluster(2, 1));
         world.Fill(100);
         var (servers, spec) = (world.Servers, world.Cluster.Spec);
         world.Delete<RedisCluster>(ClusterCase.Key.Name, "Orphan");
         world.Wait(10);
 
-        world.IsFirstRelease = false;
         world.Create(ClusterCase.NewCluster() with { Spec = spec });
         world.Settle();
         Assert.Equal(servers, world.Servers);
@@ -119,22 +115,6 @@ public sealed class RestoreTests
         world.Annotate(RedisClusterAnnotations.Restart.Name, "now");
         world.Settle();
         Assert.All(servers, server => Assert.False(server.IsRunning));
-        world.AssertWhole(3, 1);
-    }
-
-    [Fact]
-    public void The_recorded_cluster_of_the_first_release_is_taken_over_without_a_restart()
-    {
-        var world = RecordedCluster.Restore("settled");
-        var (servers, spec) = (world.Servers, world.Cluster.Spec);
-        world.Delete<RedisCluster>(ClusterCase.Key.Name, "Orphan");
-        world.Wait(10);
-
-        world.Create(ClusterCase.NewCluster() with { Spec = spec });
-        world.Settle();
-
-        Assert.Equal(servers, world.Servers);
-        AssertOwned(world);
         world.AssertWhole(3, 1);
     }
 

@@ -27,16 +27,14 @@ sealed class Roll
     /// <param name="change">What else is asked for.</param>
     /// <param name="maxShards">How many shards may be disturbed together.</param>
     /// <param name="hosts">How many there are.</param>
-    /// <param name="isFirstRelease">Whether the first release of the operator made it.</param>
-    public Roll(int shards, int replicas, bool hasVolumes = false, Func<RedisClusterSpec, RedisClusterSpec>? change = null, int maxShards = 1, int hosts = 3, bool isFirstRelease = false)
+    public Roll(int shards, int replicas, bool hasVolumes = false, Func<RedisClusterSpec, RedisClusterSpec>? change = null, int maxShards = 1, int hosts = 3)
     {
         _maxShards = maxShards;
-        World = new ClusterCase(hosts) { IsFirstRelease = isFirstRelease };
+        World = new ClusterCase(hosts);
         World.Form(ClusterCase.NewCluster(shards, replicas, spec => Change(spec, hasVolumes, change)));
         World.Fill(200);
         World.Wait(30);
         World.Settle();
-        World.IsFirstRelease = false;
         World.Kubernetes.SetMissing(Missing, true);
         World.Kubernetes.Caches.Pods.AddHandler((before, after) =>
         {

@@ -4,7 +4,6 @@ using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Simulation.Containers;
 using Slotwise.Simulation.Kubernetes.Control;
-using Slotwise.Simulation.Takeover;
 using Slotwise.Simulation.World;
 
 namespace Slotwise.Simulation.Reconciles.Rolling;
@@ -22,18 +21,12 @@ public sealed class ScriptUpgradeTests
     public static TheoryData<string> Scripts =>
         [ConfigMaps.StartScript, ConfigMaps.ProbeScript, ConfigMaps.PreStopScript];
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Broken_scripts_reach_no_pod_that_runs_restarts_or_is_deleted_or_added(bool isOfEarlierRelease)
+    [Fact]
+    public void Broken_scripts_reach_no_pod_that_runs_restarts_or_is_deleted_or_added()
     {
-        var roll = new Roll(1, 1, isFirstRelease: isOfEarlierRelease);
+        var roll = new Roll(1, 1);
         var world = roll.World;
         var before = roll.Uids;
-        if (isOfEarlierRelease)
-        {
-            world.Patch<V1ConfigMap>(Map, """{"metadata": {"annotations": {"slotwise.dev/scripts": null}}}""");
-        }
 
         world.Scripts = Broken(ConfigMaps.QueryScript);
         world.Run(Watched);
@@ -51,34 +44,6 @@ public sealed class ScriptUpgradeTests
 
         world.AssertShape(2, 2);
         world.AssertNoKeyLost();
-    }
-
-    [Fact]
-    public void The_recorded_cluster_of_the_first_release_keeps_its_scripts()
-    {
-        var world = RecordedCluster.Restore("settled");
-        var servers = world.Servers;
-
-        world.Scripts = Broken(ConfigMaps.QueryScript);
-        world.Run(Watched);
-
-        Assert.Equal(servers, world.Servers);
-        world.AssertShape(3, 1);
-    }
-
-    [Fact]
-    public void Scripts_that_know_no_TLS_are_replaced_when_it_is_switched_on()
-    {
-        var world = RecordedCluster.Restore("settled");
-        world.Settle();
-
-        world.Create(Certificates.Secret(ClusterCase.Key.Namespace, Certificates.First));
-        var tls = new RedisClusterTls { SecretName = Certificates.SecretName, Mode = TlsMode.Optional };
-        world.Change(spec => spec with { Tls = tls });
-        world.Settle();
-
-        AssertAllRun(world, ConfigMaps.Scripts);
-        world.AssertShape(3, 1);
     }
 
     [Theory]

@@ -38,19 +38,12 @@ public sealed class MovedReplicaTests
     }
 
     [Theory]
-    [InlineData("an earlier release has placed the pods")]
     [InlineData("respread is off")]
     [InlineData("the host has a taint")]
     public void No_replica_moves(string why)
     {
         var world = FormWithout("abc", 1, 3, spec => spec with { Scheduling = new() { Respread = why[0] != 'r' } });
         var pods = Uids(world.Caches.Pods.List());
-        foreach (var set in world.Caches.StatefulSets.List().Where(_ => why[0] == 'a'))
-        {
-            world.Patch<V1StatefulSet>(
-                set.Metadata.Name!, """{"metadata":{"annotations":{"slotwise.dev/placed":null}}}""");
-        }
-
         if (why[0] == 't')
         {
             world.Patch<V1Node>("host-2", """{"spec":{"taints":[{"key":"gpu","effect":"NoSchedule"}]}}""");

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Redis;
 using Slotwise.Simulation.Reconciles.Rolling;
 using Slotwise.Simulation.Redis.Data;
@@ -10,12 +9,10 @@ namespace Slotwise.Simulation.Reconciles.Volumes;
 /// <summary>A full volume damages the append-only file of a server that runs on.</summary>
 public sealed class AofRewriteTests
 {
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void The_file_is_rewritten_once_there_is_room_and_no_pod_is_replaced_before(bool isFirstRelease)
+    [Fact]
+    public void The_file_is_rewritten_once_there_is_room_and_no_pod_is_replaced_before()
     {
-        var roll = new Roll(1, 1, hasVolumes: true, isFirstRelease: isFirstRelease);
+        var roll = new Roll(1, 1, hasVolumes: true);
         var (world, master) = (roll.World, roll.World.Master(0));
         world.Run(120);
         Fill(world, master);
@@ -46,28 +43,6 @@ public sealed class AofRewriteTests
             Assert.Equal(times, world.Commands.Count(seen => seen.Command.Name == "BGREWRITEAOF"));
             Assert.True(world.IsSettled);
         }
-    }
-
-    [Fact]
-    public void A_last_copy_under_released_scripts_comes_back_by_the_command_in_the_status()
-    {
-        var world = ClusterCase.Formed(1, 0, ClusterCase.WithVolumes, scripts: ReleasedScripts.Second);
-        world.Scripts = Reconcilers.Objects.ConfigMaps.Scripts;
-        world.Run(200);
-        var master = world.Master(0);
-        Fill(world, master);
-        master.Setup.Volume.IsFull = false;
-        master.Kill();
-        world.RunUntil(() => world.Condition("Stalled").Reason == "DamagedFiles", within: 120);
-
-        var command = Regex.Match(
-            world.Condition("Stalled").Message!,
-            @"run: kubectl annotate rediscluster.redis.slotwise.dev orders -n default --overwrite (\S+)=(\S+)$");
-        world.Annotate(command.Groups[1].Value, command.Groups[2].Value);
-
-        world.Settle();
-        world.AssertShape(1, 0);
-        world.AssertNoKeyLost();
     }
 
     static bool HasHole(ServerProcess server) => AppendOnlyFile.Read(server.Setup.Volume)!.HasHole;

@@ -84,7 +84,7 @@ static class CommandTable
             "CLIENT KILL" when command.ArgumentText(3) == "replica" =>
                 RespValue.Integer(server.Replication.KillReplicas(id: null)),
             "CLIENT LIST" =>
-                RespValue.Text($"id=1 resp=3 lib-name={server.ClientLibrary}\n{server.JobClient?.Invoke()}"),
+                RespValue.Text($"id=1 resp=3 lib-name=\n{server.JobClient?.Invoke()}"),
             "CLIENT KILL" => RespValue.Integer(server.Replication.KillMasterLink()),
             "WAIT" => RespValue.Integer(server.Replication.Wait()),
             "ROLE" when server.Replication.IsOff => RespValue.Array(RespValue.Text("master")),

@@ -93,9 +93,6 @@ public sealed class ServerProcess
     /// <summary>The line of CLIENT LIST for the Job of a RedisRestore, while that runs.</summary>
     public Func<string?>? JobClient { get; set; }
 
-    /// <summary>The library that CLIENT LIST names.</summary>
-    internal string ClientLibrary { get; set; } = "";
-
     /// <summary>The ACL users; null where everybody is let in.</summary>
     internal ServerUsers? Users { get; private set; }
 

@@ -1,11 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Slotwise.Kubernetes.Api;
-using Slotwise.Kubernetes.Apply;
-using Slotwise.Kubernetes.Json;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Reconcilers.Objects;
-using Slotwise.Reconcilers.Steps;
 using Slotwise.Simulation.Kubernetes.Objects;
 
 namespace Slotwise.Simulation.Runs.Ports;
@@ -13,9 +9,6 @@ namespace Slotwise.Simulation.Runs.Ports;
 /// <summary>The operator's way to the API server: tells of every write before it is sent and after it was answered. False ends whoever waits, as his process has ended.</summary>
 sealed class WatchedApi(IKubernetesApi inner, Func<ObjectWrite, bool> before, Func<ObjectWrite, bool> after) : IKubernetesApi
 {
-    /// <summary>Whether pod templates are written as the first release of the operator does.</summary>
-    public bool IsFirstRelease { get; init; }
-
     /// <summary>Told of a dry run, which is no write. It may throw the API server's refusal.</summary>
     public Action<ObjectWrite>? Asking { get; init; }
 
@@ -50,8 +43,7 @@ sealed class WatchedApi(IKubernetesApi inner, Func<ObjectWrite, bool> before, Fu
             return inner.ApplyAsync(obj, options, cancellationToken);
         }
 
-        var written = IsFirstRelease && obj is V1StatefulSet set ? (T)(object)AsFirstRelease(set) : obj;
-        return WriteAsync(Of<T>("apply", obj.Metadata.NamespaceProperty, obj.Metadata.Name ?? "", options.Subresource, ToJson(written)), () => inner.ApplyAsync(written, options, cancellationToken));
+        return WriteAsync(Of<T>("apply", obj.Metadata.NamespaceProperty, obj.Metadata.Name ?? "", options.Subresource, ToJson(obj)), () => inner.ApplyAsync(obj, options, cancellationToken));
     }
 
     public Task<T> MergePatchAsync<T>(string? ns, string name, JsonObject patch, string? subresource, CancellationToken cancellationToken)
@@ -73,18 +65,6 @@ sealed class WatchedApi(IKubernetesApi inner, Func<ObjectWrite, bool> before, Fu
         await inner.EvictAsync(ns, pod, options, cancellationToken);
         return true;
     });
-
-    /// <summary>With the template of that release, and with its stamp: it was made of the words, in which the same can be said in several ways.</summary>
-    static V1StatefulSet AsFirstRelease(V1StatefulSet set)
-    {
-        var first = TemplateVersions.ToFirstVersion(DiskRequest.Without(set.Spec!.Template, wanted: new()));
-        var annotations = first.Metadata!.Annotations!.Where(annotation => annotation.Key != PodAnnotations.TemplateStamp.Name).ToDictionary();
-        var words = JsonSerializer.SerializeToNode(
-            PodTemplates.ForShard(first with { Metadata = first.Metadata with { Annotations = annotations.Count == 0 ? null : annotations } }, shard: 0) with { RawJson = null },
-            KubernetesJson.Default.V1PodTemplateSpec)!;
-        annotations[PodAnnotations.TemplateStamp.Name] = ContentHash.Of(words);
-        return set with { Spec = set.Spec with { Template = first with { Metadata = first.Metadata with { Annotations = annotations } } } };
-    }
 
     static ObjectWrite Of<T>(string verb, string? ns, string name, string? subresource, JsonNode? body, JsonObject? patch = null)
         where T : class, IKubernetesObject<T>
