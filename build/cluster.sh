@@ -41,6 +41,8 @@ need_root() { [ "$(id -u)" -eq 0 ] || fail "this needs root, as every host of th
 # Says what would stop a start, before anything is built or installed for it.
 check() {
     local count
+    has_servers || fail "the Kubernetes servers cannot be downloaded for $(uname -m): put them on the PATH," \
+        "or use a cluster that runs elsewhere (KUBECONFIG=...)"
     read -r _ _ count < /proc/self/uid_map
     [ "$count" -eq 4294967295 ] || lacks_rights "root here is another user outside"
     unshare --net --mount --pid --fork --mount-proc true 2> /dev/null || lacks_rights "namespaces cannot be made"

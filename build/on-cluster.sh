@@ -2,7 +2,7 @@
 # Runs a command on a Kubernetes with the operator on it, and KUBECONFIG, kubectl and helm set for it.
 #   on-cluster.sh [--demo] COMMAND...
 # It starts a Kubernetes on this machine for it, or uses that of KUBECONFIG, and leaves that as it was.
-#   --demo       the operator runs on the .NET runtime, which saves minutes of compiling. Without root, kind is used
+#   --demo       the operator runs on the .NET runtime, which saves minutes of compiling. Without root or amd64, kind is used
 #   IMAGE=NAME   with KUBECONFIG: the operator's image in a registry. kind, minikube and k3d get one that is made here
 #   PORT=N       without: the API server answers on this port of 127.0.0.1 too
 #   CHART=none   the chart is left to the command; the operator's image is there
@@ -168,7 +168,9 @@ download_kind() { find_clients && { have kind || conda kind; }; }
 
 # One node starts soonest, and fits Docker's default memory. The user's own kubeconfig stays as it is.
 start_kind() {
-    local name=slotwise-demo
+    local name=slotwise-demo node=()
+    # From Kubernetes 1.35 on, the kubelet refuses cgroup v1, which an older Linux or WSL has.
+    [ "$(docker info --format '{{.CgroupVersion}}' 2> /dev/null)" != 1 ] || node=(--image "$(pinned kind-1.32)")
     start_build
     narrate "downloading and building" download_kind || exit 1
     ! grep -qx $name <<< "$(kind get clusters 2> /dev/null)" ||
@@ -176,7 +178,8 @@ start_kind() {
     step "A Kubernetes in Docker"
     export KUBECONFIG=$root/dist/kind.kubeconfig
     undo+=("kind delete cluster --name $name")
-    narrate "waiting for kind" kind create cluster --name $name --wait 120s --config - <<YAML ||
+    narrate "waiting for kind" kind create cluster --name $name ${node[@]+"${node[@]}"} \
+        --wait 120s --config - <<YAML ||
 kind: Cluster
 apiVersion: kind.x-k8s.io/v1alpha4
 networking: {apiServerPort: ${PORT:-0}}
@@ -195,12 +198,12 @@ have dotnet || fail "this needs the .NET 11 SDK on the PATH: https://dotnet.micr
 [ -n "${KUBECONFIG:-}" ] || check_port
 if [ -n "${KUBECONFIG:-}" ]; then
     use_theirs
-elif [ -z "$is_demo" ] || can_install; then
+elif [ -z "$is_demo" ] || { can_install && has_servers; }; then
     start_ours
 elif has_docker; then
     start_kind
 else
-    fail "the demo cannot run here. It needs Docker, or root on Debian or Ubuntu, or your own cluster" \
+    fail "the demo cannot run here. It needs Docker, or root on Debian or Ubuntu on amd64, or your own cluster" \
         "(KUBECONFIG=FILE IMAGE=NAME). make unit needs none of these, nor does make test on Linux"
 fi
 [ "${CHART:-}" = none ] || "$root/build/install-chart.sh" || exit 1

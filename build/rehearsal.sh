@@ -1,6 +1,6 @@
 #!/bin/bash
-# Releases the commit HEAD to a registry on this machine. A local Kubernetes then installs that release, upgrades the
-# earlier ones to it, and runs the smoke test with the image of the Dockerfile.
+# Releases the commit HEAD to a registry on this machine. A local Kubernetes then installs that release, and runs
+# the smoke test with the image of the Dockerfile.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . build/rehearsal/steps.sh
@@ -9,7 +9,6 @@ prepare
 release
 build_dockerfile
 start_kubernetes
-build_earlier_releases
 test_release
 kubectl delete --ignore-not-found -f config/crd    # they are newer than the chart of the checkout
-IMAGE=$open/dockerfile/slotwise:built build/test.sh smoke
+IMAGE=$open/dockerfile/slotwise:built make suite-smoke

@@ -11,6 +11,8 @@ jobs:
     timeout-minutes: 100
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0    # the test of the migration builds the last release
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json

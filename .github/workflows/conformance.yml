@@ -22,4 +22,4 @@ jobs:
           global-json-file: global.json
       - run: >-
           sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT"
-          .github/kind.sh ${{ matrix.kubernetes }} make conformance smoke ANNOUNCE=ServiceAddresses
+          .github/kind.sh ${{ matrix.kubernetes }} make suite-conformance suite-smoke ANNOUNCE=ServiceAddresses

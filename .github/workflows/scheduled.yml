@@ -22,26 +22,26 @@ jobs:
           - make simulate FIRST=1000000 SEEDS=50
           - make simulate FIRST=2000000 SEEDS=400
           - make simulate FIRST=3000000 SEEDS=400
-          - make end-to-end
-          - make availability
-          - make secured
-          - make backups following capacity
-          - make full-and-busy
-          - make move-faults
-          - make memory
+          - make suite NAME=folder FOLDER="Scaling Mistakes Install Networks Healing Access Exposure"
+          - make suite NAME=availability
+          - make suite NAME=secured
+          - make suite-backups suite-following suite-capacity
+          - make suite NAME=full-and-busy
+          - make suite NAME=move-faults
+          - make suite NAME=memory
           - make cgroup-v2
-          - make placement
-          - make families clients
-          - make clients SERVER=valkey/valkey:9.1 BY_NAME=1
-          - make walks soak WALKS=5 TRIES=5
-          - make scenarios OPERATOR=lives SHAPE=3x1
-          - make scenarios OPERATOR=lives SHAPE=2x1
-          - make scenarios OPERATOR=lives SHAPE=1x1
-          - make scenarios OPERATOR=killed
-          - make scenarios ANNOUNCE=ServiceAddresses SHAPE=3x1
-          - make conformance smoke KUBERNETES=1.29
-          - make smoke SERVER=redis:7.0-alpine NDOTS=2 PULL=yes
-          - .github/kind.sh 1.35 make end-to-end
+          - make suite NAME=placement
+          - make suite-families suite-clients
+          - make suite NAME=clients SERVER=valkey/valkey:9.1 BY_NAME=1
+          - make suite-walks suite-soak WALKS=5 TRIES=5
+          - make suite NAME=scenarios OPERATOR=lives SHAPE=3x1
+          - make suite NAME=scenarios OPERATOR=lives SHAPE=2x1
+          - make suite NAME=scenarios OPERATOR=lives SHAPE=1x1
+          - make suite NAME=scenarios OPERATOR=killed
+          - make suite NAME=scenarios ANNOUNCE=ServiceAddresses SHAPE=3x1
+          - make suite-conformance suite-smoke KUBERNETES=1.29
+          - make suite NAME=smoke SERVER=redis:7.0-alpine NDOTS=2 PULL=yes
+          - .github/kind.sh 1.35 make suite NAME=end-to-end
           - .github/kind.sh 1.35 make bench-ready bench-scale bench-outage RUNS=5
     steps:
       - uses: actions/checkout@v4

@@ -7,7 +7,22 @@
 find_clients() {
     local minor
     minor=$(kubectl version --client -o json 2> /dev/null | sed -n 's/.*"minor": "\([0-9]*\).*/\1/p' | head -n 1)
-    { [ "${minor:-0}" -ge 28 ] && have helm; } || conda clients
+    have helm || conda helm || return 1
+    [ "${minor:-0}" -lt 28 ] || return 0
+    case $(uname -sm) in
+        'Darwin x86_64')
+            echo "error: this needs kubectl 1.28 or later, which cannot be downloaded for an Intel Mac:" \
+                "run brew install kubernetes-cli" >&2
+            return 1
+            ;;
+        'Linux aarch64') conda kubectl-arm ;;
+        *) conda kubectl ;;
+    esac
+}
+
+# conda-forge has the servers of the pinned Kubernetes only for amd64.
+has_servers() {
+    [ "$(uname -m)" = x86_64 ] || have kube-{apiserver,controller-manager,scheduler,proxy} kubelet coredns
 }
 
 # What the control plane and the nodes run.

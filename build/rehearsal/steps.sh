@@ -83,25 +83,9 @@ start_kubernetes() {
     done
 }
 
-build_earlier_releases() {
-    local commit
-    for commit in 3e3d0b9 6c6a79b f3a98a99 7130f71f efe4e315; do
-        step "The operator of commit $commit"
-        git archive --prefix=$commit/ $commit | tar -x -C "$work"
-        # The release gets this SDK, and brings the runtime that it targets.
-        cp global.json "$work/$commit"
-        dotnet publish "$work/$commit/src/Operator" --output "$work/$commit/program" --nologo -v quiet \
-            --self-contained --use-current-runtime \
-            -p:PublishAot=false -p:RunAnalyzers=false
-        build/cluster.sh program slotwise/slotwise:$commit "$work/$commit/program/slotwise"
-        build/cluster.sh forget slotwise/slotwise:$commit
-    done
-}
-
 test_release() {
-    step "Installing, upgrading and verifying"
+    step "Installing and verifying"
     tar -xzf "dist/release-$VERSION/slotwise-$VERSION-linux-$(dpkg --print-architecture).tar.gz" -C "$work" slotwise
-    SLOTWISE_PROGRAM=$work/slotwise build/with-names.sh timeout --signal=INT --kill-after=60 5400 \
-        "tests/EndToEnd/bin/${CONFIGURATION:-Release}/net11.0/Slotwise.EndToEnd" -noLogo -noColor -parallelMode none \
-        -namespace Slotwise.EndToEnd.Releases
+    SLOTWISE_PROGRAM=$work/slotwise build/with-names.sh dotnet test --project tests/EndToEnd --no-build \
+        --configuration "${CONFIGURATION:-Release}" --timeout 30m --parallel none --filter-trait Suite=Release
 }

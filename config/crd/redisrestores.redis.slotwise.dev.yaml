@@ -3,7 +3,7 @@ kind: CustomResourceDefinition
 metadata:
   name: redisrestores.redis.slotwise.dev
   annotations:
-    slotwise.dev/version: 0.1.0
+    slotwise.dev/version: 0.2.0
 spec:
   group: redis.slotwise.dev
   names:

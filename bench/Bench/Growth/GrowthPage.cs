@@ -16,7 +16,7 @@ static class GrowthPage
         text.AppendLine(CultureInfo.InvariantCulture, $"""
             {Heading}
 
-            `make bench-growth` writes this section. Slotwise moves slots between masters of Redis 7.0 without replicas, and `redis-cli --cluster reshard` moves them back.
+            `make bench NAME=growth` writes this section. Slotwise moves slots between masters of Redis 7.0 without replicas, and `redis-cli --cluster reshard` moves them back.
 
             All processes share {Environment.ProcessorCount} cores. Each figure is one run.
 

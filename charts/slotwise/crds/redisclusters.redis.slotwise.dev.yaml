@@ -3,7 +3,7 @@ kind: CustomResourceDefinition
 metadata:
   name: redisclusters.redis.slotwise.dev
   annotations:
-    slotwise.dev/version: 0.1.0
+    slotwise.dev/version: 0.2.0
 spec:
   group: redis.slotwise.dev
   names:
@@ -2152,12 +2152,6 @@ spec:
                     - rule: self.matches(r'^([a-z0-9]|\{pod\})(([-a-z0-9]|\{pod\})*([a-z0-9]|\{pod\}))?(\.([a-z0-9]|\{pod\})(([-a-z0-9]|\{pod\})*([a-z0-9]|\{pod\}))?)*$')
                       message: must be a DNS name in lower case, without a port, such as {pod}.redis.example.com
                     nullable: true
-                  announceHostname:
-                    description: Has no effect, and is allowed only with type Internal. Use hostname.
-                    type: string
-                    minLength: 1
-                    maxLength: 253
-                    nullable: true
                   serviceAnnotations:
                     description: Annotations of the external Services. {pod} in a value is replaced as in hostname.
                     type: object
@@ -3778,9 +3772,6 @@ spec:
             - rule: "!has(self.access) || self.access.type != 'NodePort' || !has(self.access.loadBalancerSourceRanges) || self.access.loadBalancerSourceRanges.size() == 0"
               message: 'access.loadBalancerSourceRanges needs type LoadBalancer, because nothing keeps others from a node port: remove it and use a firewall, or change the type'
               fieldPath: .access.loadBalancerSourceRanges
-            - rule: "!has(self.access) || self.access.type == 'Internal' || !has(self.access.announceHostname)"
-              message: 'access.announceHostname has no effect: name it access.hostname'
-              fieldPath: .access.announceHostname
             - rule: "!has(self.recovery) || !has(self.recovery.nodeLoss) || self.recovery.nodeLoss != 'Fast' || self.replicasPerShard > 0"
               message: 'recovery.nodeLoss Fast needs a replica that can take over: raise replicasPerShard, or remove nodeLoss'
               fieldPath: .recovery.nodeLoss

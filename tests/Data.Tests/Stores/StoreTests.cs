@@ -4,7 +4,7 @@ using Slotwise.Testing;
 
 namespace Slotwise.Data.Tests;
 
-/// <summary>Real stores. <c>make backups</c> also runs the large ones, and the wait for a silent one.</summary>
+/// <summary>Real stores. <c>make suite NAME=backups</c> also runs the large ones, and the wait for a silent one.</summary>
 public sealed class StoreTests
 {
     [Theory]

@@ -6,7 +6,7 @@ using Slotwise.Testing;
 
 namespace Slotwise.EndToEnd.Access;
 
-/// <summary>Encryption of a running cluster. <c>make secured</c> runs the explicit tests, which take minutes each.</summary>
+/// <summary>Encryption of a running cluster. <c>make suite NAME=secured</c> runs the explicit tests, which take minutes each.</summary>
 [Trait("Suite", "Secured")]
 public sealed class TlsTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {

@@ -2,7 +2,7 @@ using Slotwise.EndToEnd.Scaling;
 
 namespace Slotwise.EndToEnd.Clients;
 
-/// <summary>What docs/clients.md promises. <c>make clients</c> runs it, and leaves the figures in dist/clients.md.</summary>
+/// <summary>What docs/clients.md promises. <c>make suite NAME=clients</c> runs it, and leaves the figures in dist/clients.md.</summary>
 [Collection(OneAtATime.Name)]
 [Trait("Suite", "Clients")]
 public sealed class ClientEventTests(ClientRun run) : IClassFixture<ClientRun>

@@ -8,7 +8,7 @@ using static Slotwise.EndToEnd.Clients.ClientLibrary;
 
 namespace Slotwise.EndToEnd.Clients;
 
-/// <summary>Client libraries that get the cluster's Secret, and no setting. <c>make clients</c> runs them.</summary>
+/// <summary>Client libraries that get the cluster's Secret, and no setting. <c>make suite NAME=clients</c> runs them.</summary>
 [Collection(OneAtATime.Name)]
 [Trait("Suite", "Clients")]
 public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)

@@ -4,7 +4,7 @@ using Slotwise.EndToEnd.Scaling;
 
 namespace Slotwise.EndToEnd.Clients;
 
-/// <summary>The code of docs/clients with the recommended ACL rules. <c>make clients</c> runs it.</summary>
+/// <summary>The code of docs/clients with the recommended ACL rules. <c>make suite NAME=clients</c> runs it.</summary>
 [Collection(OneAtATime.Name)]
 [Trait("Suite", "Clients")]
 public sealed class RecipeTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)

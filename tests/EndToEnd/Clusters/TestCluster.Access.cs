@@ -16,7 +16,7 @@ sealed partial record TestCluster
     const string PasswordSecret = "clients";
     const string UsualPassword = "password of all tests";
 
-    /// <summary>Whether it demands a password, TLS and a certificate of clients. <c>make secured</c> says so of every cluster.</summary>
+    /// <summary>Whether it demands a password, TLS and a certificate of clients. <c>make suite NAME=secured</c> says so of every cluster.</summary>
     public bool IsSecured { get; init; } = Environment.GetEnvironmentVariable("SECURED") == "1";
 
     /// <summary>The password of its clients; null where they give none.</summary>

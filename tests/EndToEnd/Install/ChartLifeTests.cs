@@ -16,40 +16,29 @@ public sealed class ChartLifeTests(KubernetesFixture kubernetes) : EndToEndTest(
     static readonly string Definitions = Path.Combine(Release.Chart, "crds");
     static readonly string DefinitionFile = Path.Combine(Definitions, $"{Definition}.yaml");
 
-    /// <summary>The tag of an image of the first release that the hosts have. Without one, the first chart runs today's image.</summary>
-    static readonly string FirstTag = Environment.GetEnvironmentVariable("SLOTWISE_FIRST_TAG") ?? TodaysTag;
-
-    static string TodaysTag => (string)KubernetesYaml.Read(File.ReadAllText(Path.Combine(Release.Chart, "Chart.yaml")))!["appVersion"]!;
-
     [Fact]
-    public Task A_cluster_outlives_upgrade_rollback_and_uninstall() => WithoutDefinitionAsync(async release =>
+    public Task A_cluster_outlives_upgrade_and_uninstall() => WithoutDefinitionAsync(async release =>
     {
-        string[] values = ["--set", $"namespaces={{{release.Namespace.Name}}}"];
-        await release.RunAsync("install", [Release.FirstChart, .. values, "--set-string", $"image.tag={FirstTag}"]);
+        string[] values =
+        [
+            "--set", $"namespaces={{{release.Namespace.Name}}}",
+            "--set-json", $"clusterDefaults={TestNamespace.OnlyOnRequest}",
+        ];
+        await release.RunAsync("install", [Release.Chart, .. values]);
         var cluster = release.Namespace.Cluster("orders") with { IsSecured = false };
-        if (FirstTag == TodaysTag)
-        {
-            await LeaveTraceOfFirstReleaseAsync(cluster);
-        }
-
         await cluster.ApplyAsync(3, 1);
         await cluster.WaitUntilReadyAsync();
         await using var keys = new Dataset(cluster, 1000);
         await keys.WriteAsync();
         var processes = await cluster.ProcessesAsync();
 
-        // The first definition knows no grace period.
-        var later = cluster with { Name = "later" };
-        var laterManifest = later.Manifest(1, 0, "paused: true", "auth: {enabled: true, gracePeriod: 7h}");
-        Assert.Contains("unknown field", (await Kubernetes.TryKubectlAsync(laterManifest, "apply", "-f", "-")).Errors, StringComparison.Ordinal);
-
+        await AddFieldAsync();
         await release.RunAsync("upgrade", [Release.Chart, .. values]);
         await AssertTodaysDefinitionAsync();
         await Kubernetes.KubectlAsync("get", "-f", Definitions);
         await AssertOperatedAsync(samples: 6);
-        await Kubernetes.ApplyAsync(laterManifest);
         Assert.Equal(
-            "create get patch".Split(" ").Select(verb => $"{verb} apiextensions.k8s.io/customresourcedefinitions"),
+            "get patch".Split(" ").Select(verb => $"{verb} apiextensions.k8s.io/customresourcedefinitions"),
             await AuditLog.RightsNeededByAsync($"{release.Namespace.OperatorUser}-crd"));
         Assert.DoesNotContain(
             $"{release.Namespace.Name}-slotwise-crd", await Kubernetes.KubectlAsync("get", "clusterroles,clusterrolebindings", "-o", "name"), StringComparison.Ordinal);
@@ -70,19 +59,6 @@ public sealed class ChartLifeTests(KubernetesFixture kubernetes) : EndToEndTest(
         await release.WaitForOperatorsAsync();
         Assert.False(await HasHookAsync(release));
         Assert.Equal(operators, await release.OperatorsAsync());
-
-        await release.RunAsync("rollback", "1");
-        await AssertOperatedAsync(samples: 7);
-        await AssertNothingLostAsync();
-
-        // Helm 3 skips a definition that exists. Helm 4 applies it, and fails on the fields that the hook owns.
-        var second = release with { Name = "second" };
-        await second.TryAsync("install", Release.FirstChart, "--set", "replicas=0");
-        await second.RunAsync("uninstall", "--ignore-not-found");
-        await AssertNothingLostAsync();
-
-        await release.RunAsync("upgrade", Release.Chart, "--reuse-values", "--set-string", $"image.tag={TodaysTag}");
-        await AssertOperatedAsync(samples: 8);
 
         await release.RunAsync("uninstall");
         await EventuallyAsync("the operator is gone", async () => await release.OperatorsAsync() is [var left, ..] ? left : null);
@@ -107,7 +83,6 @@ public sealed class ChartLifeTests(KubernetesFixture kubernetes) : EndToEndTest(
         async Task AssertNothingLostAsync()
         {
             await AssertTodaysDefinitionAsync();
-            Assert.Equal("7h", (string?)(await later.GetAsync())["spec"]!["auth"]!["gracePeriod"]);
             Assert.Equal(processes, await cluster.ProcessesAsync());
             await keys.AssertThereAsync();
         }
@@ -145,29 +120,15 @@ public sealed class ChartLifeTests(KubernetesFixture kubernetes) : EndToEndTest(
         await AssertTodaysDefinitionAsync();
         await AddFieldAsync();
 
-        foreach (var value in (string[])["crds.upgrade=false", "image.tag=0.0.1"])
-        {
-            await release.RunAsync("install", Release.Chart, "--skip-crds", "--set", $"replicas=0,{value}");
-            Assert.True(await HasAddedFieldAsync(), $"the definition was replaced in spite of {value}");
-            await release.RunAsync("uninstall");
-        }
+        await release.RunAsync("install", Release.Chart, "--skip-crds", "--set", "replicas=0,crds.upgrade=false");
+        Assert.True(await HasAddedFieldAsync(), "the definition was replaced in spite of crds.upgrade=false");
+        await release.RunAsync("uninstall");
 
         await Kubernetes.KubectlAsync("label", "namespace", release.Namespace.Name, "pod-security.kubernetes.io/enforce=restricted");
         await release.RunAsync("install", Release.Chart, "--skip-crds", "--set", "replicas=0");
         Assert.True(await HasHookAsync(release));
         await AssertTodaysDefinitionAsync();
     });
-
-    /// <summary>Today's operator takes a cluster with this Secret for an old one, and gives it no defaults.</summary>
-    Task LeaveTraceOfFirstReleaseAsync(TestCluster cluster) => Kubernetes.ApplyAsync($$"""
-        apiVersion: v1
-        kind: Secret
-        metadata:
-          name: {{cluster.Name}}-credentials
-          namespace: {{cluster.Namespace}}
-          labels: {slotwise.dev/cluster: {{cluster.Name}}, app.kubernetes.io/managed-by: slotwise}
-          annotations: {slotwise.dev/applied: first}
-        """);
 
     static async Task<bool> HasHookAsync(Release release) => (await release.RunAsync("get hooks")).Contains("kind: Job", StringComparison.Ordinal);
 

@@ -1,6 +1,7 @@
 using Slotwise.EndToEnd.Clusters;
 using Slotwise.EndToEnd.Machine;
 using Slotwise.Entities.Tests;
+using Slotwise.Testing;
 
 namespace Slotwise.EndToEnd.Install;
 
@@ -10,9 +11,6 @@ sealed record Release(KubernetesFixture Kubernetes, TestNamespace Namespace, str
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(180);
 
     public static string Chart { get; } = Path.Combine(Repository.Root, "charts/slotwise");
-
-    /// <summary>The chart of the first release, letter by letter.</summary>
-    public static string FirstChart { get; } = Path.Combine(Repository.Root, "tests/EndToEnd/Install/version-1");
 
     /// <summary>Runs <c>helm COMMAND NAME ARGUMENTS</c>, however it ends.</summary>
     public Task<CommandResult> TryAsync(string command, params IEnumerable<string> arguments) => Command.RunAsync(
@@ -26,6 +24,31 @@ sealed record Release(KubernetesFixture Kubernetes, TestNamespace Namespace, str
         Assert.True(result.ExitCode == 0, result.ToString());
         return result.Output;
     }
+
+    /// <summary>Installs the chart and the operator of an earlier commit, for this namespace only.</summary>
+    public async Task InstallEarlierAsync(string commit, params IEnumerable<string> arguments)
+    {
+        Kubernetes.SkipUnlessLocal("the images of earlier releases");
+        var (folder, image) = (Downloads.FolderOf($"release-{commit}"), $"slotwise/slotwise:{commit}");
+        var context = await Kubernetes.KubectlAsync("config", "current-context");
+        foreach (var command in (string[][])[["program", image, $"{folder}/program/slotwise"], ["forget", image]])
+        {
+            var name = new Dictionary<string, string> { ["NAME"] = context.Trim()["slotwise-".Length..] };
+            var result = await Command.RunAsync($"{Repository.Root}/build/cluster.sh", command, "", name, Patience);
+            Assert.True(result.ExitCode == 0, result.ToString());
+        }
+
+        string[] values = [$"--set-string=image.tag={commit}", $"--set=namespaces={{{Namespace.Name}}}"];
+        await RunAsync("install", [$"{folder}/chart", .. values, .. arguments]);
+    }
+
+    /// <summary>Upgrades to the chart and the image of this checkout, as the manual says.</summary>
+    public Task UpgradeAsync() => RunAsync(
+        "upgrade",
+        Chart,
+        "--reset-then-reuse-values",
+        "--set=image.tag=,replicas=1",
+        $"--set-json=clusterDefaults={TestNamespace.OnlyOnRequest}");
 
     /// <summary>Waits until the operators run, and none of an earlier revision is left.</summary>
     public Task WaitForOperatorsAsync() => Eventually.SeenAsync("the last revision is ready", Patience, async () =>

@@ -11,7 +11,7 @@ using Slotwise.Tools.Load;
 
 namespace Slotwise.EndToEnd.Networks;
 
-/// <summary>Clusters on a Kubernetes with the families of addresses that FAMILY names. <c>make families</c> runs these with IPv6 and with dual stack.</summary>
+/// <summary>Clusters on a Kubernetes with the families of addresses that FAMILY names. <c>make suite NAME=families</c> runs these with IPv6 and with dual stack.</summary>
 [Collection(OneAtATime.Name)]
 public sealed partial class FamilyTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {

@@ -4,7 +4,7 @@ using Slotwise.EndToEnd.Ledger;
 
 namespace Slotwise.EndToEnd.Placement;
 
-/// <summary><c>make placement</c> starts the nodes a1, a2, b1, b2 and c1, in the zones of their letters.</summary>
+/// <summary><c>make suite NAME=placement</c> starts the nodes a1, a2, b1, b2 and c1, in the zones of their letters.</summary>
 public sealed class NodeTests(KubernetesFixture kubernetes) : CloudTest(kubernetes), IAsyncLifetime
 {
     const int Keys = 300;

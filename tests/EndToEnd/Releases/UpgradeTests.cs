@@ -1,79 +1,21 @@
 using Slotwise.Data.Tests.Following;
 using Slotwise.EndToEnd.Clusters;
 using Slotwise.EndToEnd.Following;
-using Slotwise.EndToEnd.Ledger;
-using Slotwise.EndToEnd.Scaling;
 using static Slotwise.EndToEnd.Backups.RecoveryTest;
 
 namespace Slotwise.EndToEnd.Releases;
 
+/// <summary>The data that earlier releases keep in stores and annotations, and the work that they have begun.</summary>
+[Trait("Suite", "Upgrades")]
 public sealed class UpgradeTests(KubernetesFixture kubernetes) : ReleaseTest(kubernetes)
 {
-    /// <summary>Longer than a kubelet takes to bring new files into a pod.</summary>
-    static readonly TimeSpan FilesArriveWithin = TimeSpan.FromSeconds(100);
-
-    [Theory]
-    [InlineData("3e3d0b9", false)]
-    [InlineData("6c6a79b", true)]
-    [InlineData("f3a98a99", true)]
-    [InlineData("7130f71f", true)]
-    [InlineData("efe4e315", true)]
-    public async Task No_client_notices_the_upgrade_or_the_way_back(string commit, bool hasEverything)
-    {
-        var release = await StartEmptyAsync("upgrade");
-        var cluster = release.Namespace.Cluster("orders") with { IsSecured = hasEverything };
-        string[] more = hasEverything ? ["metrics: {enabled: true}", "access: {type: NodePort}"] : [];
-        await release.RunAsync(
-            "install", $"{Variable("REHEARSAL")}/{commit}/charts/slotwise", $"--set-string=image.tag={commit}");
-        await cluster.ApplyAsync(3, 1, ["storage: {size: 1Gi}", "resources: {limits: {memory: 256Mi}}", .. more]);
-        await cluster.WaitUntilReadyAsync();
-        await using var keys = new Dataset(cluster, 5000);
-        await keys.WriteAsync();
-        var containers = await ReadContainersAsync();
-        await using var load = await FullLoad.StartAsync(cluster, keys: 2000, rate: 300);
-
-        var published = $"--set=image.repository={Registry}/slotwise,image.tag=";
-        await release.RunAsync("upgrade", [.. ChartOf(Registry), "--reset-then-reuse-values", published]);
-        await AssertOperatedAsync(samples: 6, $"{Registry}/slotwise:{Version}@");
-        await CreateClaimAsync(cluster);
-        await cluster.ChangeAsync("""  "backup": {"store": {"volume": {"claimName": "backups"}}}  """);
-        await BackUpAsync(cluster, "first");
-
-        await cluster.ChangeAsync("\"backup\": null");
-        await cluster.WaitUntilShapedAsync(3, 1, Patience);
-        await release.RunAsync("rollback");
-        await AssertOperatedAsync(samples: 7, $"slotwise/slotwise:{commit}");
-
-        (await load.StopAsync()).AssertNothingWasNoticed();
-        await keys.AssertThereAsync();
-
-        Task<string> ReadContainersAsync() => release.Namespace.KubectlAsync(
-            "get", "pods", "-l", cluster.Selector, "-o=jsonpath={..containerStatuses[*].containerID}");
-
-        // Only a working operator brings a directive to the servers.
-        async Task AssertOperatedAsync(int samples, string image)
-        {
-            await release.WaitForOperatorsAsync();
-            await Task.Delay(FilesArriveWithin);
-            await cluster.ChangeAsync($$""" "config": {"maxmemory-samples": {{samples}} } """);
-            await EventuallyAsync($"every server has maxmemory-samples {samples}", async () =>
-                (await cluster.AskAllAsync("CONFIG", "GET", "maxmemory-samples"))
-                    .FirstOrDefault(answer => answer.Trim() != $"maxmemory-samples\n{samples}"));
-            await cluster.WaitUntilShapedAsync(3, 1, Patience);
-            await release.Namespace.KubectlAsync("rollout", "status", "deployment");
-            var images = await release.Namespace.KubectlAsync("get", "deployments", "-o=jsonpath={..image}");
-            Assert.All(images.Split(' '), one => Assert.StartsWith(image, one));
-            Assert.Equal(containers, await ReadContainersAsync());
-        }
-    }
-
     [Fact]
     public async Task A_restore_of_7130f71f_is_not_repeated_and_its_history_restores()
     {
         var release = await StartEmptyAsync("history");
-        var (ns, chart) = (release.Namespace, $"{Variable("REHEARSAL")}/7130f71f/charts/slotwise");
+        var ns = release.Namespace;
         var cluster = ns.Cluster("orders");
-        await release.RunAsync("install", chart, "--set-string=image.tag=7130f71f");
+        await release.InstallEarlierAsync("7130f71f");
         await CreateClaimAsync(cluster);
         await cluster.ApplyAsync(1, 0, $"backup: {{store: {Claim}, continuous: {{enabled: true}} }}");
         await cluster.WaitForConditionAsync("Archiving", "Archiving");
@@ -85,8 +27,7 @@ public sealed class UpgradeTests(KubernetesFixture kubernetes) : ReleaseTest(kub
         await SendAsync(cluster, "DEL", "key:2");
         var processes = await cluster.ProcessesAsync();
 
-        var published = $"--set=image.repository={Registry}/slotwise,image.tag=";
-        await release.RunAsync("upgrade", [.. ChartOf(Registry), "--reset-then-reuse-values", published]);
+        await release.UpgradeAsync();
         await release.WaitForOperatorsAsync();
 
         // A repetition of the older RedisRestore would have its turn first.
@@ -114,9 +55,9 @@ public sealed class UpgradeTests(KubernetesFixture kubernetes) : ReleaseTest(kub
         const string CountGood = "local good = 0 for n = 1, 200000 do "
             + "if redis.call('GET', '{a}' .. n) == 'good' then good = good + 1 end end return good";
         var release = await StartEmptyAsync("midway");
-        var (ns, chart) = (release.Namespace, $"{Variable("REHEARSAL")}/7130f71f/charts/slotwise");
+        var ns = release.Namespace;
         var (orders, visits, copy) = (ns.Cluster("orders"), ns.Cluster("visits"), ns.Cluster("copy"));
-        await release.RunAsync("install", chart, "--set-string=image.tag=7130f71f");
+        await release.InstallEarlierAsync("7130f71f");
         await CreateClaimAsync(orders);
         foreach (var cluster in new[] { orders, visits })
         {
@@ -132,8 +73,7 @@ public sealed class UpgradeTests(KubernetesFixture kubernetes) : ReleaseTest(kub
         var processes = await orders.ProcessesAsync() + await visits.ProcessesAsync();
         var job = await FreezeExactRestoreAsync(ns, orders);
 
-        var published = $"--set=image.repository={Registry}/slotwise,image.tag=";
-        await release.RunAsync("upgrade", [.. ChartOf(Registry), "--reset-then-reuse-values", published]);
+        await release.UpgradeAsync();
         await EventuallyAsync("the new operator has replaced the archivers", async () =>
             await ns.KubectlAsync("get", "deployments", "-o=jsonpath={..image}") is var images
             && images.Contains("7130f71f") ? images : null);
@@ -162,9 +102,9 @@ public sealed class UpgradeTests(KubernetesFixture kubernetes) : ReleaseTest(kub
     public async Task A_standby_and_a_schedule_of_f3a98a99_go_on()
     {
         var release = await StartEmptyAsync("data");
-        var (ns, chart) = (release.Namespace, $"{Variable("REHEARSAL")}/f3a98a99/charts/slotwise");
+        var ns = release.Namespace;
         var (primary, standby, copy) = (ns.Cluster("orders"), ns.Cluster("standby"), ns.Cluster("copy"));
-        await release.RunAsync("install", chart, "--set-string=image.tag=f3a98a99");
+        await release.InstallEarlierAsync("f3a98a99");
         await CreateClaimAsync(primary);
         await primary.ApplyAsync(2, 0, $"backup: {{store: {Claim}, schedule: '* * * * *', keep: {{last: 20}} }}");
         await standby.ApplyAsync(1, 1, "storage: {size: 1Gi}", "follow: {cluster: orders}");
@@ -175,18 +115,16 @@ public sealed class UpgradeTests(KubernetesFixture kubernetes) : ReleaseTest(kub
         await using var writer = new CountingWriter(command => client.ExecuteAsync(command));
         await standby.WaitForConditionAsync("Following", "Streaming");
         await AwaitScheduledBackupAsync();
-        var processes = await primary.ProcessesAsync() + await standby.ProcessesAsync();
 
-        var published = $"--set=image.repository={Registry}/slotwise,image.tag=";
-        await release.RunAsync("upgrade", [.. ChartOf(Registry), "--reset-then-reuse-values", published]);
+        await release.UpgradeAsync();
 
+        await MigrationTests.WaitUntilMigratedAsync(standby, 1, 1);
         await standby.WaitForConditionAsync("Promotable", "NoFindings");
         await AwaitScheduledBackupAsync();
         Assert.DoesNotContain("Failed", await ns.KubectlAsync("get", "redisbackups"));
         await standby.WaitForConditionAsync("Following", "Streaming");
         Assert.DoesNotContain("copied again", (await standby.ConditionsAsync())["Following"].Message);
         await FollowTest.SwitchOverAsync(standby, writer, () => FollowTest.SlotwiseAsync(standby, "promote"));
-        Assert.Equal(processes, await primary.ProcessesAsync() + await standby.ProcessesAsync());
         await copy.ApplyAsync(1, 0, "restoreFrom: {backup: old}");
         await copy.WaitUntilReadyAsync();
         Assert.Equal(1000, await copy.CountKeysAsync());

@@ -4,7 +4,7 @@ using Slotwise.EndToEnd.Ledger;
 
 namespace Slotwise.EndToEnd.Scaling;
 
-/// <summary>Looks for rare losses: one cluster grows and shrinks many times under load, while its servers stall at random (<c>make soak</c>).</summary>
+/// <summary>Looks for rare losses: one cluster grows and shrinks many times under load, while its servers stall at random (<c>make suite NAME=soak</c>).</summary>
 [Collection(OneAtATime.Name)]
 public sealed class SoakTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {

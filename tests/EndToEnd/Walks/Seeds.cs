@@ -13,7 +13,7 @@ static class Seeds
     public static IEnumerable<int> All => Enumerable.Range(First, Number("SLOTWISE_WALKS") ?? Few);
 
     /// <summary>What takes one of them again.</summary>
-    public static string CommandFor(int seed) => $"make walks WALK={seed} WALKS=1";
+    public static string CommandFor(int seed) => $"make suite NAME=walks WALK={seed} WALKS=1";
 
     static int? Number(string variable) =>
         Environment.GetEnvironmentVariable(variable) is { Length: > 0 } text ? int.Parse(text, CultureInfo.InvariantCulture) : null;

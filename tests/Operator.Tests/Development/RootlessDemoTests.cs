@@ -6,7 +6,7 @@ public sealed class RootlessDemoTests
 {
     const string Docker = """
         case $1 in
-            info) [ -z "${NO_DOCKER:-}" ] ;;
+            info) [ -z "${NO_DOCKER:-}" ] && echo "${CGROUP:-2}" ;;
             build) [ -e "$5/program/slotwise.dll" ] && cp "$5/Dockerfile" dist/built ;;
             save) cp dist/built "$3" ;;
         esac
@@ -15,7 +15,7 @@ public sealed class RootlessDemoTests
     const string Kind = """
         case $1 in
             get) ls clusters ;;
-            create) mkdir -p "clusters/$4" && echo "kind-$4" > "$KUBECONFIG" ;;
+            create) mkdir -p "clusters/$4" && echo "$*" > dist/created && echo "kind-$4" > "$KUBECONFIG" ;;
             load) cp "$3" "clusters/$5/image" ;;
             delete) rm -r "clusters/$4" ;;
         esac
@@ -56,6 +56,55 @@ public sealed class RootlessDemoTests
 
         Assert.Equal((1, ""), (result.ExitCode, result.Output));
         Assert.Matches("^error: the demo cannot run here.*Docker.*root.*KUBECONFIG.*make unit.*\n$", result.Errors);
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public async Task Kind_gets_a_Kubernetes_that_starts_with_the_cgroups_of_Docker(int version, bool isOlder)
+    {
+        using var checkout = await CreateAsync();
+
+        await checkout.RunAsync($"CGROUP={version} build/on-cluster.sh --demo true");
+
+        Assert.Equal(isOlder, checkout.Read("dist/created").Contains("--image kindest/node:v1.32"));
+    }
+
+    [Theory]
+    [InlineData("Darwin x86_64", "helm", "kubernetes-helm==4")]
+    [InlineData("Darwin x86_64", "kubectl", "brew install kubernetes-cli")]
+    [InlineData("Linux aarch64", "kubectl", "kubernetes-client==1.36")]
+    [InlineData("Darwin arm64", "kubectl", "kubernetes-client==1.34")]
+    public async Task Only_the_missing_client_is_installed_and_only_where_it_is_packaged(
+        string machine, string missing, string expected)
+    {
+        using var checkout = await CreateAsync();
+        await checkout.WriteAsync("bin/uname", $"echo {machine}");
+        await checkout.WriteAsync("bin/micromamba", """echo "${@: -1}" >> installed""");
+        await checkout.WriteAsync($"bin/{missing}", "");
+
+        var result = await checkout.RunAsync($$"""
+            . build/packages.sh
+            . build/cluster/programs.sh
+            have() { [ "$1" != {{missing}} ]; }
+            find_clients 2>&1 | grep -v ^Installing
+            cat installed
+            """);
+
+        Assert.Contains(expected, Assert.Single(result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)));
+    }
+
+    [Fact]
+    public async Task A_checkout_with_the_settings_of_Git_for_Windows_has_scripts_that_run()
+    {
+        using var checkout = await ScratchCheckout.CreateAsync();
+
+        await checkout.RunAsync("""
+            cp "$SOURCE/.gitattributes" . && git add --all
+            git -c core.autocrlf=true checkout-index --all --prefix=dist/
+            """);
+
+        Assert.DoesNotContain('\r', checkout.Read("dist/build/program.sh"));
     }
 
     [Fact]

@@ -21,10 +21,10 @@ data:
   operator-password: b3BlcmF0b3ItcGFzc3dvcmQ=
   replication-login: cmVwbGljYXRpb24tcGFzc3dvcmQ=
   replication-password: cmVwbGljYXRpb24tcGFzc3dvcmQ=
-  stamp: NDg2MTAwZmE2ZjFkOTNkMw==
+  stamp: MzJlYWMwMmUzZjE4OTY0ZQ==
   users.acl: |
     user default on nopass ~* &* +@all
-    user slotwise-operator on #59d504b980f96034e3d89ad0ad13906be95eca50df5f72697dc371b5d400574b ~* resetchannels -@all +ping +info +multi +exec +cluster +command|info +config|get +config|set -cluster|addslots -cluster|count-failure-reports -cluster|delslots -cluster|flushslots -cluster|keyslot -cluster|replicas -cluster|reset -cluster|saveconfig -cluster|slaves +acl|list +acl|setuser +acl|deluser +acl|load +wait +role +client|kill +client|pause +client|list +client|no-evict +memory|purge +script|flush +function|list +function|dump +function|restore +memory|usage +migrate +asking +dump +type +hgetall +lrange +smembers +zrange +unlink
+    user slotwise-operator on #59d504b980f96034e3d89ad0ad13906be95eca50df5f72697dc371b5d400574b ~* resetchannels -@all +ping +info +multi +exec +cluster +command|info +config|get +config|set -cluster|addslots -cluster|count-failure-reports -cluster|delslots -cluster|flushslots -cluster|keyslot -cluster|replicas -cluster|reset -cluster|saveconfig -cluster|slaves +acl|list +acl|setuser +acl|deluser +wait +role +client|kill +client|pause +client|list +client|no-evict +memory|purge +script|flush +function|list +function|dump +function|restore +memory|usage +migrate +asking +dump +type +hgetall +lrange +smembers +zrange +unlink
     user slotwise-replication on #1219bcf78bd6883fc488178d5751f81b3276fa98010ab6b2fd127cf167825f1a ~* resetchannels -@all +@write +ping +psync +sync +replconf +select +restore-asking +multi +exec +cluster -cluster|addslots -cluster|addslotsrange -cluster|bumpepoch -cluster|delslots -cluster|delslotsrange -cluster|failover -cluster|flushslots -cluster|forget -cluster|meet -cluster|replicate -cluster|reset -cluster|saveconfig -cluster|set-config-epoch -cluster|setslot -cluster|count-failure-reports -cluster|countkeysinslot -cluster|getkeysinslot -cluster|info -cluster|keyslot -cluster|links -cluster|myid -cluster|nodes -cluster|replicas -cluster|shards -cluster|slaves -cluster|slots -flushall -flushdb -swapdb -migrate
 ---
 apiVersion: v1
@@ -255,7 +255,8 @@ spec:
         slotwise.dev/shard: "1"
       annotations:
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: run,tmp
-        slotwise.dev/template: c3389f41d5cce3b0
+        slotwise.dev/format: "26"
+        slotwise.dev/template: 474efecdb1b6b903
     spec:
       containers:
       - name: redis
@@ -412,9 +413,6 @@ spec:
         labelSelector:
           matchLabels:
             slotwise.dev/cluster: orders
-          matchExpressions:
-          - key: slotwise.dev/shard
-            operator: Exists
       priorityClassName: high
   volumeClaimTemplates:
   - apiVersion: v1

@@ -23,10 +23,10 @@ data:
   operator-password: b3BlcmF0b3ItcGFzc3dvcmQ=
   replication-login: cmVwbGljYXRpb24tcGFzc3dvcmQ=
   replication-password: cmVwbGljYXRpb24tcGFzc3dvcmQ=
-  stamp: ZWYwMTBlODEwOGY0MTUyOA==
+  stamp: NWRjZWFiM2VkYWYzZjlmMw==
   users.acl: |
     user default on nopass ~* &* +@all
-    user slotwise-operator on #59d504b980f96034e3d89ad0ad13906be95eca50df5f72697dc371b5d400574b ~* resetchannels -@all +ping +info +multi +exec +cluster +command|info +config|get +config|set -cluster|addslots -cluster|count-failure-reports -cluster|delslots -cluster|flushslots -cluster|keyslot -cluster|replicas -cluster|reset -cluster|saveconfig -cluster|slaves +acl|list +acl|setuser +acl|deluser +acl|load +wait +role +client|kill +client|pause +client|list +client|no-evict +memory|purge +script|flush +function|list +function|dump +function|restore +memory|usage +migrate +asking +dump +type +hgetall +lrange +smembers +zrange +unlink
+    user slotwise-operator on #59d504b980f96034e3d89ad0ad13906be95eca50df5f72697dc371b5d400574b ~* resetchannels -@all +ping +info +multi +exec +cluster +command|info +config|get +config|set -cluster|addslots -cluster|count-failure-reports -cluster|delslots -cluster|flushslots -cluster|keyslot -cluster|replicas -cluster|reset -cluster|saveconfig -cluster|slaves +acl|list +acl|setuser +acl|deluser +wait +role +client|kill +client|pause +client|list +client|no-evict +memory|purge +script|flush +function|list +function|dump +function|restore +memory|usage +migrate +asking +dump +type +hgetall +lrange +smembers +zrange +unlink
     user slotwise-replication on #1219bcf78bd6883fc488178d5751f81b3276fa98010ab6b2fd127cf167825f1a ~* resetchannels -@all +@write +ping +psync +sync +replconf +select +restore-asking +multi +exec +cluster -cluster|addslots -cluster|addslotsrange -cluster|bumpepoch -cluster|delslots -cluster|delslotsrange -cluster|failover -cluster|flushslots -cluster|forget -cluster|meet -cluster|replicate -cluster|reset -cluster|saveconfig -cluster|set-config-epoch -cluster|setslot -cluster|count-failure-reports -cluster|countkeysinslot -cluster|getkeysinslot -cluster|info -cluster|keyslot -cluster|links -cluster|myid -cluster|nodes -cluster|replicas -cluster|shards -cluster|slaves -cluster|slots -flushall -flushdb -swapdb -migrate
     user slotwise-exporter on #454b497c783ab24e9ca4b602258ae1c5cd1090ee80b926b165820451887afb6f resetchannels -@all +info +cluster|info +latency|latest +latency|histogram +slowlog|len +client|setname
 ---
@@ -183,7 +183,8 @@ spec:
       annotations:
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: run,tmp,exporter-socket
         slotwise.dev/exporter: "true"
-        slotwise.dev/template: c8658653d160b760
+        slotwise.dev/format: "26"
+        slotwise.dev/template: 711252f3bb6c448b
     spec:
       containers:
       - name: redis
@@ -377,9 +378,6 @@ spec:
               labelSelector:
                 matchLabels:
                   slotwise.dev/cluster: orders
-                matchExpressions:
-                - key: slotwise.dev/shard
-                  operator: Exists
               topologyKey: topology.kubernetes.io/zone
 ---
 apiVersion: policy/v1

@@ -2,7 +2,7 @@ using Slotwise.Entities.Tests;
 
 namespace Slotwise.Reconcilers.Tests.Manual;
 
-/// <summary>The pages about clients show the very code that <c>make clients</c> runs.</summary>
+/// <summary>The pages about clients show the very code that <c>make suite NAME=clients</c> runs.</summary>
 public sealed class ClientPagesTests
 {
     [Fact]

@@ -15,7 +15,7 @@ static class Selection
     public static ScenarioCase Find(string text) => Chosen.Single(one => one.ToString() == text);
 
     /// <summary>
-    /// Without SLOTWISE_SCENARIOS=all, which <c>make scenarios</c> sets, a few that stand for all; SCENARIO, SHAPE and OPERATOR leave those whose name, shape
+    /// Without SLOTWISE_SCENARIOS=all, which <c>make suite NAME=scenarios</c> sets, a few that stand for all; SCENARIO, SHAPE and OPERATOR leave those whose name, shape
     /// or operator has that text, or one of several with | between them.
     /// </summary>
     static List<ScenarioCase> Choose()

@@ -39,6 +39,7 @@ sealed partial class ClusterCase
     Process? _process;
     UsageTrackers? _usage;
     SortedSet<string>? _deaths;
+    (TimeSpan At, int Writes) _lastChange;
 
     /// <param name="hosts">How many there are, each in a zone of its own.</param>
     /// <param name="startsAlways">Whether no server waits at its gate, as when nobody answers it for long.</param>
@@ -69,6 +70,7 @@ sealed partial class ClusterCase
             ReferencedSecrets = ClusterCaches.SecretsIn(Kubernetes.Caches.Secrets),
         };
         Kubernetes.Caches.Pods.AddHandler(Caches.TerminatedPods.OnPodChanged);
+        Kubernetes.Caches.Pods.AddHandler((_, _) => NoteChange());
         WatchedSince = Simulator.Time.GetUtcNow().AddHours(-1);
         _passwords = new SeededPasswords(Simulator.NewRandom("passwords"));
         Kubernetes.Start();
@@ -219,6 +221,7 @@ sealed partial class ClusterCase
     /// <summary>Passes for that long.</summary>
     public void Run(double seconds)
     {
+        NoteChange();
         for (var end = Simulator.Now + TimeSpan.FromSeconds(seconds); Simulator.Now < end;)
         {
             PassAndPause();
@@ -248,14 +251,27 @@ sealed partial class ClusterCase
         && Cluster.Status!.ObservedGeneration == Cluster.Metadata.Generation
         && Kubernetes.Hosts.All(host => host.FindWork() is null);
 
+    /// <summary>
+    /// While nothing changes, the pause grows to ten times <see cref="LongestPause"/>, which saves most passes of a
+    /// long wait. It is never longer than the operator has asked for.
+    /// </summary>
     void PassAndPause()
     {
         var again = Pass()?.TotalSeconds ?? ShortestPause;
-        Wait(Math.Clamp(again, ShortestPause, LongestPause));
+        if (Writes != _lastChange.Writes)
+        {
+            NoteChange();
+        }
+
+        var stretch = Math.Clamp((Simulator.Now - _lastChange.At).TotalSeconds / 5, 1, 10);
+        Wait(Math.Clamp(again, ShortestPause, Math.Max(LongestPause, Math.Min(LongestPause * stretch, 5))));
     }
+
+    void NoteChange() => _lastChange = (Simulator.Now, Writes);
 
     void Repeat(Action step, Func<bool> holds, double within)
     {
+        NoteChange();
         for (var end = Simulator.Now + TimeSpan.FromSeconds(within); !holds();)
         {
             Assert.True(Simulator.Now < end, string.Join('\n', [string.Create(CultureInfo.InvariantCulture, $"not within {within} s:"), .. Conditions, .. Simulator.Trace.Lines.TakeLast(200)]));

@@ -42,6 +42,7 @@ public sealed class MigrationTests
         var world = FormOld(1, 1, needsHostnames: true);
         var old = world.Replica(0);
         world.RunUntil(() => world.Servers.Any(server => server != old && server.View.IsInSync), within: 120);
+        world.Wait(2);
 
         world.End(world.Master(0));
         world.Wait(30);
