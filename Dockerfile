@@ -12,6 +12,7 @@ COPY global.json Directory.Build.props Directory.Packages.props .editorconfig LI
 COPY build/ build/
 COPY config/crd/ config/crd/
 COPY tools/RangeGenerator/ tools/RangeGenerator/
+COPY src/Shared/ src/Shared/
 COPY src/Kubernetes/ src/Kubernetes/
 COPY src/Redis/ src/Redis/
 COPY src/Data/ src/Data/

@@ -78,7 +78,7 @@ nav:
           - clients/redis-py.md
           - clients/stackexchange.md
       - Benchmarks: benchmarks.md
-      - Versions and upgrade notes: releases.md
+      - Versions and compatibility: releases.md
   - Contributors:
       - Architecture: architecture.md
       - The pods' scripts: contributing/pods.md

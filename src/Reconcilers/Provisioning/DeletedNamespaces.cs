@@ -22,7 +22,7 @@ sealed class DeletedNamespaces(ClusterCaches caches, IKubernetesApi kubernetes, 
 
     /// <summary>
     /// Speeds up the removal of a cluster in a terminating namespace. The headless Service is deleted first, as the
-    /// preStop hooks of earlier releases only notice that their DNS names are gone. Then the pods are force-deleted
+    /// preStop hooks that miss the signal still notice that their DNS names are gone. Then the pods are force-deleted
     /// while the kubelets stop the containers. Kubernetes checks for the pods five seconds after deleting them, and if
     /// all still exist, checks again only after half their grace period (seen on 1.36).
     /// </summary>

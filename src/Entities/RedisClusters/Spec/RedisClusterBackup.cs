@@ -69,7 +69,7 @@ public sealed record BackupsToKeep
 /// <summary>Pod settings for a backup or restore Job.</summary>
 public sealed record JobSettings : IPodSettings
 {
-    /// <summary>A Slotwise image. Defaults to the operator's.</summary>
+    /// <summary>An image of the operator's version. Defaults to the operator's own.</summary>
     [StringLength(1024, MinimumLength = 1)]
     public string? Image { get; init; }
 
