@@ -15,6 +15,8 @@ test = $(TEST) $(if $(filter %.slnf,$(1)),--solution,--project) tests/$(1) --tim
 # Each commit simulates other worlds.
 COMMIT_SEED := $(shell echo $$((16#$$(git rev-parse --short=7 HEAD 2> /dev/null || echo 1) % 900000)))
 export SLOTWISE_SEED := $(or $(SEED),$(COMMIT_SEED))
+# Most tests start programs that run for a moment, and would spend much of it on protecting and optimizing their code.
+QUICK_START := DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=0x400
 export AWS_EC2_METADATA_DISABLED := true
 
 FEW_IMAGES := redis:7.0 redis:8.8 valkey/valkey:9.1
@@ -54,7 +56,7 @@ suite-unit: tests/Unit.slnf.built ## tables and properties
 REAL := (FullyQualifiedName!~Slotwise.Simulation|Needs=Servers)
 
 suite-servers: ## all tests with real servers on loopback, after make build
-	@$(call test,Test.slnf,25) --max-parallel-test-modules 2 --filter '$(REAL)'
+	@$(QUICK_START) $(call test,Test.slnf,25) --max-parallel-test-modules 2 --filter '$(REAL)'
 
 # The simulation has a clock of its own, so it can do with the processor time that all others leave.
 SIMULATED = DOTNET_TC_CallCountingDelayMs=0 build/idly.sh $(call test,Simulation,300) --filter-not-trait Needs=Servers
@@ -90,7 +92,7 @@ suite-scripts: ## the pods' scripts, after make build
 	@$(call test,Scripts.Tests,20)
 
 suite-root: ## the explicit tests that need Debian's packages, after make build
-	@$(call test,Test.slnf,20) --max-parallel-test-modules 1 --explicit only \
+	@$(QUICK_START) $(call test,Test.slnf,20) --max-parallel-test-modules 1 --explicit only \
 		--filter '$(REAL)&Needs!=Time&(FullyQualifiedName!~Slotwise.Data|Needs=Root)'
 
 suite-native: ## what ahead-of-time compilation could break, after make build native

@@ -15,9 +15,9 @@ public sealed partial class SourceTests
     static readonly string[] Order =
     [
         "Objects", "State", "Restores/Stages", "Following/Stages", "WriteAccess", "Masters", "Projection", "Steps",
-        "Planning", "Failover", "Fencing", "Memory", "Slots", "Forming", "Canaries", "Configuration", "Addresses",
-        "Encryption", "Users", "Modules", "Access", "Rollout", "Volumes", "PodReplacement", "Balancing", "Scaling",
-        "Autoscaling", "Restores", "Backups", "Following", "Provisioning", "Status", "Telemetry",
+        "Planning", "Migration", "Failover", "Fencing", "Memory", "Slots", "Forming", "Canaries", "Configuration",
+        "Addresses", "Encryption", "Users", "Modules", "Access", "Rollout", "Volumes", "PodReplacement", "Balancing",
+        "Scaling", "Autoscaling", "Restores", "Backups", "Following", "Provisioning", "Status", "Telemetry",
     ];
 
     [Fact]

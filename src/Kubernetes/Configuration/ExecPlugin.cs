@@ -45,6 +45,11 @@ sealed record ExecPlugin
     public async Task<(Credential Credential, DateTimeOffset? Expires)> RunAsync(TimeProvider time)
     {
         using var process = Start();
+        if (!IsInteractive)
+        {
+            process.StandardInput.Close();
+        }
+
         var (output, errors) = await (Terminal.IsAttended ? AttendAsync(process, time) : CaptureAsync(process, time));
         return process.ExitCode == 0
             ? Parse(output)
@@ -85,10 +90,9 @@ sealed record ExecPlugin
 
     Process Start()
     {
-        using var input = IsInteractive ? null : File.OpenNullHandle();
         var start = new ProcessStartInfo(FindProgram(), Arguments)
         {
-            StandardInputHandle = input,
+            RedirectStandardInput = !IsInteractive,
             RedirectStandardOutput = true,
             RedirectStandardError = !Terminal.IsAttended,
         };

@@ -80,7 +80,7 @@ public sealed class RootlessDemoTests
     {
         using var checkout = await CreateAsync();
         await checkout.WriteAsync("bin/uname", $"echo {machine}");
-        await checkout.WriteAsync("bin/micromamba", """echo "${@: -1}" >> installed""");
+        await checkout.WriteAsync("bin/micromamba", """mkdir -p "$6" && echo "${@: -1}" >> installed""");
         await checkout.WriteAsync($"bin/{missing}", "");
 
         var result = await checkout.RunAsync($$"""

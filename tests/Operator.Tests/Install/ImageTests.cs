@@ -15,7 +15,7 @@ public sealed class ImageTests
         var copied = Lines.Where(line => line.StartsWith("COPY src/", StringComparison.Ordinal) || line.StartsWith("COPY tools/", StringComparison.Ordinal))
             .Select(line => line.Split(' ')[1].TrimEnd('/'));
 
-        Assert.Equal(Needed("src/Operator").Distinct().Order(StringComparer.Ordinal), copied.Order(StringComparer.Ordinal));
+        Assert.Equal(Needed("src/Operator").Append("src/Shared").Distinct().Order(StringComparer.Ordinal), copied.Order(StringComparer.Ordinal));
     }
 
     [Fact]

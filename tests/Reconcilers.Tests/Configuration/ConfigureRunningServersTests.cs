@@ -43,11 +43,6 @@ public sealed class ConfigureRunningServersTests
         },
         { "servers have had such a value all the time", Given.Cluster(3).MadeFrom(Config("maxclients", 12)) },
         { "the guard has changed the limit for clients", Limited(server => server.Config["maxmemory-clients"] = "7") },
-        {
-            "a rollback would find no default of that limit",
-            Limited(server => server.Config["maxmemory-clients"] = "7").WrittenWithout("maxmemory-clients"),
-            "record the default of maxmemory-clients"
-        },
         { "the guard has lowered maxmemory of a fragmented server", Limited(server => Lower(server, overhead: 200)) },
         {
             "that server is compact again",

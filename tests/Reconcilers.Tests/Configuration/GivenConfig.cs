@@ -38,17 +38,6 @@ static class GivenConfig
     public static Given WrittenByOtherRelease(this Given given, string lines) =>
         given.Edited(lines).ConfigMap(map => Annotate(map, ObjectApplier.StampAnnotation.Name, "other"));
 
-    /// <summary>An earlier release wrote redis.conf, without this directive.</summary>
-    public static Given WrittenWithout(this Given given, string name) => given
-        .ConfigMap(map => map with
-        {
-            Data = new Dictionary<string, string>
-            {
-                [ConfigMaps.RedisConfKey] = map.Data![ConfigMaps.RedisConfKey].Replace($"\n{name} ", "\n# "),
-            },
-        })
-        .WrittenByOtherRelease("");
-
     static Given ConfigMap(this Given given, Func<V1ConfigMap, V1ConfigMap> change) =>
         given.Objects(objects => objects with { ConfigMaps = [change(objects.ConfigMaps[0])] });
 

@@ -33,7 +33,7 @@ static partial class SourceReasons
         ("JobObservation.cs", ["Succeeded", "Failed", "False", "Complete", "True"]),
         ("FollowerObjects.cs", ["Opaque", "Exists", "NoExecute"]),
         ("FollowerObservation.cs", ["ReplicaFailure", "PodScheduled", "False"]),
-        ("ZoneSpread.cs", ["ScheduleAnyway", "Exists"]),
+        ("ZoneSpread.cs", ["ScheduleAnyway"]),
         ("WorkerSecretSync.cs", ["Running"]),
         ("ArchiverObjects.cs", ["Opaque", "RollingUpdate"]),
         ("ArchiverObservation.cs", ["ReadWriteOncePod", "Failed", "ReplicaFailure"]),

@@ -50,7 +50,7 @@ public sealed class ExporterSidecarTests
 
     [Theory]
     [InlineData("build/cluster/images.sh")]
-    [InlineData("tests/suites.mk")]
+    [InlineData("Makefile")]
     [InlineData("config/crd/redisclusters.redis.slotwise.dev.yaml")]
     public void The_default_image_is_the_same_everywhere(string file) =>
         Assert.Contains(RedisClusterMetrics.DefaultImage, Repository.Read(file), StringComparison.Ordinal);

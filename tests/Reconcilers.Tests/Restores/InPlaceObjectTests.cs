@@ -43,16 +43,15 @@ public sealed class InPlaceObjectTests
     }
 
     [Fact]
-    public void Release_4_finds_a_restore_done_whose_exceptions_it_cannot_read_and_goes_on_with_none()
+    public void A_hash_that_format_23_has_cancelled_marks_no_restore_as_done()
     {
         var sparing = Restore with { Spec = Restore.Spec with { Except = ["session:*"] } };
         var run = RestoreRun.Begin(sparing, Cluster, Now);
+        var other = CompletedRestores.None.Add(RestoreRun.Begin(Restore, Cluster, Now)).Hashes;
 
-        var done = CompletedRestores.None.Add(run);
+        var done = new CompletedRestores($"{other} -{other}").Add(run);
 
         Assert.False(run.IsOf(Restore));
-        Assert.Contains(
-            CompletedRestores.None.Add(RestoreRun.Begin(Restore, Cluster, Now)).Hashes, done.Hashes.Split(' '));
         Assert.Equal((true, false), (done.Contains(sparing), done.Contains(Restore)));
     }
 

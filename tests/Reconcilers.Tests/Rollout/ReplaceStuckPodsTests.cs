@@ -352,6 +352,7 @@ public sealed class ReplaceStuckPodsTests
     {
         Annotations = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
+            [PodAnnotations.Format.Name] = $"{PodTemplates.Format}",
             [PodAnnotations.TemplateStamp.Name] = "failed",
         },
     };

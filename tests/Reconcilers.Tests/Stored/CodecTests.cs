@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Objects;
 
 namespace Slotwise.Reconcilers.Tests.Stored;
 
-/// <summary>What is stored keeps its form. Lines may be added to Golden/stored-values.txt, but never changed.</summary>
+/// <summary>What is stored keeps its form. A line of Golden/stored-values.txt goes only with its value.</summary>
 public sealed class CodecTests
 {
     static readonly List<(StoredValue Value, string Text)> Samples =
@@ -22,6 +22,11 @@ public sealed class CodecTests
     [Fact]
     public void What_is_read_is_written_back_byte_for_byte() =>
         Assert.All(Samples, sample => Assert.Equal(sample.Text, sample.Value.Rewrite(sample.Text)));
+
+    [Fact]
+    public void Scripts_whose_gate_an_earlier_format_has_replaced_are_read() => Assert.Equal(
+        "0=aa 1=bb,untried",
+        ScriptAnnotation.Annotation.Rewrite("0=aa,gate@2026-01-01T12:00:00Z 1=bb,untried,gate@2026-01-01T12:00:00Z"));
 
     [Fact]
     public void No_edit_by_hand_makes_a_codec_throw() => Assert.All(Samples, sample =>

@@ -40,7 +40,6 @@ public sealed class MoveMemoryTests
         var key = (await new KeySizer(commands => source.ExecuteAsync(commands), RedisInfo.Parse("redis_version:7.0.0"))
             .MeasureAsync([System.Text.Encoding.UTF8.GetBytes(Key)]))[0];
         Assert.Equal(type, key.Type);
-        Assert.InRange((await source.ExecuteAsync(new RedisCommand("DUMP", Key))).Bytes.Length, 1, key.DumpBytes);
 
         // Each role is refused on its own.
         foreach (var tight in (string[])["source", "target", "replica"])
@@ -61,6 +60,9 @@ public sealed class MoveMemoryTests
         Assert.Equal(1, (await target.ExecuteAsync(ServerCommands.Info("stats"))).Number("sync_full"));
         var limits = await target.ExecuteAsync(ServerCommands.ConfigGet("client-output-buffer-limit"));
         Assert.Contains("slave 2097152 0 0", limits.Values.Single(), StringComparison.Ordinal);
+
+        // Last, as a server counts this reply among its buffers until its next cron, and would seem to have room.
+        Assert.InRange((await target.ExecuteAsync(new RedisCommand("DUMP", Key))).Bytes.Length, 1, key.DumpBytes);
 
         SlotMove Limit(SlotMove move, string tight, long limit)
         {

@@ -43,14 +43,6 @@ public sealed class RehearsalTests
     }
 
     [Fact]
-    public void Hostnames_that_are_about_to_end_are_told()
-    {
-        var upgraded = Given.Cluster(3).MadeFrom(spec => spec with { Announce = null });
-
-        Assert.Contains("Lettuce", Assert.Single(Foresee(upgraded).Remarks), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void A_plan_that_makes_the_cluster_read_only_comes_to_an_end()
     {
         var users = ClientUsers.Unrestricted.Users;

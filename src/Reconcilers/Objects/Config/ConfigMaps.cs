@@ -17,8 +17,8 @@ public static class ConfigMaps
     public const string PreStopScript = "prestop.sh";
 
     /// <summary>
-    /// Shell variables with a shard's settings and the handover limits, for the probe and the preStop hook. Every set of
-    /// scripts that a pod may run sources this file, so no variable may be removed or change its meaning.
+    /// Shell variables with a shard's settings and the handover limits, for the probe and the preStop hook. Every set
+    /// of scripts that a pod may run sources this file, so no variable may be removed or change its meaning.
     /// </summary>
     public const string ShardScript = "shard.sh";
 

@@ -188,7 +188,7 @@ public sealed class ChecksTests
         ["the next rewrite fits"] = (Healthy().AppendsTo(300_000_000), []),
         ["a claim in use was deleted"] = (
             Healthy().Is(given => given.Claim("orders-1-0", claim => claim with { Metadata = claim.Metadata with { DeletionTimestamp = Given.Now } })),
-            ["Warning volumes: PVC data-orders-1-0 was deleted"]),
+            ["Warning volumes: PVC data-orders-1-0 was deleted", "Note operator: 1 pod is still to be replaced"]),
         ["a claim has lost its volume"] = (
             Healthy().Is(given => given.Claim("orders-1-0", claim => claim with { Status = new() { Phase = "Lost" } })),
             ["Critical volumes: has lost its volume"]),
