@@ -86,7 +86,7 @@ features-smoke:
 	@$(call test,Smoke,20) --stop-on-fail on
 
 features-others:
-	@$(call test,EndToEnd,30) --filter-trait Suite=Cluster --max-threads 2
+	@$(call test,EndToEnd,30) --filter-trait Suite=Cluster --max-threads 3
 
 suite-scripts: ## the pods' scripts, after make build
 	@$(call test,Scripts.Tests,20)
@@ -98,8 +98,8 @@ suite-root: ## the explicit tests that need Debian's packages, after make build
 suite-native: ## what ahead-of-time compilation could break, after make build native
 	@SLOTWISE_NATIVE=$(CURDIR)/dist/program/slotwise $(call test,Test.slnf,10) --filter-trait Suite=Native
 
-suite-reconciles: ## every area of the simulation of single reconciles, after make build
-	@$(SIMULATED) Suite=Long --filter-namespace '*.Reconciles.*'
+suite-reconciles: ## every area of the simulation of single reconciles, after make build (ONE_IN=3 for a third)
+	@SLOTWISE_ONE_IN=$(or $(ONE_IN),1) $(SIMULATED) Suite=Long --filter-namespace '*.Reconciles.*'
 
 # ---- make test-all
 

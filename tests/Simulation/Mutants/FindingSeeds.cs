@@ -25,7 +25,6 @@ static class FindingSeeds
         ["SETSLOT NODE to the source first"] = 14,
         ["go on after a failed MIGRATE"] = 60,
         ["count a replica that cannot follow as a copy"] = 1102,
-        ["remember a decision only in the process"] = 284,
         ["end master and replica without a look at each other"] = 160,
     };
 

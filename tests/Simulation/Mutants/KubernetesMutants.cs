@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.State;
+using Slotwise.Simulation.Runs;
 
 namespace Slotwise.Simulation.Mutants;
 
@@ -14,6 +15,18 @@ static class KubernetesMutants
         {
             Kubernetes = api => new ForgetfulApi(api, Memory.Of),
             Plan = plan => view => plan(new ClusterView(Remember(view.Observation), view.Cache)),
+
+            // The candidate gets no votes, and the operator restarts while the request still holds.
+            Case = ScenarioText.Read(
+                """
+                seed 1
+                cluster 3 shards 2 replicas memory redis:7.0 15000ms
+                clients 2 keys 900ms
+                at 30 cut-link 0r > 1m 40s
+                at 30 cut-link 0r > 2m 40s
+                at 30.1 delete-pod 0m force
+                at 32 crash-operator 0.5s
+                """),
         },
         new Mutant("a second FAILOVER too soon", "failovers that were asked for are noted nowhere")
         {

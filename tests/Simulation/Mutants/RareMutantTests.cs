@@ -6,7 +6,11 @@ namespace Slotwise.Simulation.Mutants;
 public sealed class RareMutantTests
 {
     public static TheoryData<string> Names =>
-        [.. FindingSeeds.Names, .. CloudMutants.All.Concat(VersionMutants.All).Select(one => one.Name)];
+    [
+        .. FindingSeeds.Names,
+        .. CloudMutants.All.Concat(VersionMutants.All).Concat(KubernetesMutants.All)
+            .Where(one => one.Case is not null).Select(one => one.Name),
+    ];
 
     [Theory]
     [MemberData(nameof(Names))]
