@@ -2,7 +2,6 @@ using System.Globalization;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
-using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Redis;
 using Slotwise.Testing;
 

@@ -61,7 +61,8 @@ sealed record ExecPlugin
     {
         var output = process.StandardOutput.ReadToEndAsync();
         var exited = Task.WhenAll(output, process.WaitForExitAsync());
-        if (await Task.WhenAny(exited, Task.Delay(ReminderDelay, time)) != exited)
+        await exited.WaitAsync(ReminderDelay, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!exited.IsCompleted)
         {
             await Terminal.Messages.WriteLineAsync(
                 $"Waiting for the login of \"{Command}\" ({Field}). Ctrl-C cancels.");

@@ -1,6 +1,5 @@
 using System.Net;
 using Slotwise.Reconcilers.State;
-using Slotwise.Reconcilers.Steps;
 using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Memory;

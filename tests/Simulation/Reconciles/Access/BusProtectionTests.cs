@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;

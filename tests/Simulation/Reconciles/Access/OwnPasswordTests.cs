@@ -2,7 +2,6 @@ using System.Text;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
-using Slotwise.Reconcilers.State;
 using Slotwise.Simulation.Redis.Server;
 
 namespace Slotwise.Simulation.Reconciles.Access;

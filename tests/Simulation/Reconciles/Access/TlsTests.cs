@@ -1,7 +1,6 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
-using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Simulation.Reconciles.Rolling;
 using Slotwise.Simulation.World;
 

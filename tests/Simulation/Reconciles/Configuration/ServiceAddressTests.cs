@@ -1,6 +1,5 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Simulation.Kubernetes.Objects;
 using Slotwise.Simulation.Redis.Server;

@@ -1,6 +1,5 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
-using Slotwise.Reconcilers.Objects;
 using Slotwise.Simulation.Reconciles.Rolling;
 using Slotwise.Simulation.Redis.Bus;
 using Slotwise.Simulation.Redis.Server;

@@ -4,7 +4,6 @@ using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Simulation.Containers;
 using Slotwise.Simulation.Kubernetes.Control;
-using Slotwise.Simulation.World;
 
 namespace Slotwise.Simulation.Reconciles.Rolling;
 

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Slotwise.Redis;
 using Slotwise.Simulation.Reconciles.Rolling;
 using Slotwise.Simulation.Redis.Data;
