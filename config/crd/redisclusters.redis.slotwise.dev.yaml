@@ -2706,7 +2706,7 @@ spec:
                     type: object
                     properties:
                       image:
-                        description: A Slotwise image. Defaults to the operator's.
+                        description: An image of the operator's version. Defaults to the operator's own.
                         type: string
                         minLength: 1
                         maxLength: 1024
@@ -3158,7 +3158,7 @@ spec:
                     type: object
                     properties:
                       image:
-                        description: A Slotwise image. Defaults to the operator's.
+                        description: An image of the operator's version. Defaults to the operator's own.
                         type: string
                         minLength: 1
                         maxLength: 1024
