@@ -68,17 +68,23 @@ sealed class FullLoad : IAsyncDisposable
     public async Task<LoadReports> StopAsync()
     {
         var ending = _ours.EndAsync();
-        await _stop.CancelAsync();
-        await _writing;
-        using (var giveUp = new CancellationTokenSource(TimeSpan.FromSeconds(30)))
+        if (!_stop.IsCancellationRequested)
         {
-            await _theirs.CheckAsync(giveUp.Token);
-            await _theirs.RemoveAsync(giveUp.Token);
+            await StopStackExchangeAsync();
         }
 
         var exitCode = await ending;
         var reports = new LoadReports(exitCode, LoadJson.Read(string.Join('\n', _ours.Output)), _theirs.Report, _ours.Tail);
         return reports.Ours.IsClean && reports.Theirs.IsClean ? reports : reports with { Events = await _cluster.EventsAsync() };
+    }
+
+    public async Task StopStackExchangeAsync()
+    {
+        await _stop.CancelAsync();
+        await _writing;
+        using var giveUp = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        await _theirs.CheckAsync(giveUp.Token);
+        await _theirs.RemoveAsync(giveUp.Token);
     }
 
     public async ValueTask DisposeAsync()

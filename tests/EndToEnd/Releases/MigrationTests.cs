@@ -62,6 +62,11 @@ public sealed class MigrationTests(KubernetesFixture kubernetes) : ReleaseTest(k
         await single.WriteKeysAsync(100);
         var process = await single.ProcessesAsync();
         await using var load = await FullLoad.StartAsync(orders, keys: 2000, rate: 200);
+        if (!orders.IsSecured && (await orders.AskAllAsync("CLUSTER", "NODES")).Any(nodes => nodes.Contains(".svc")))
+        {
+            // Where servers announce hostnames, that library loses replaced pods unless it has a user of its own.
+            await load.StopStackExchangeAsync();
+        }
 
         await release.UpgradeAsync();
 
