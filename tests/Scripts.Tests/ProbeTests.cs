@@ -160,6 +160,9 @@ public sealed class ProbeTests
     public async Task Probes_leave_no_process_behind(string shell)
     {
         await using var cluster = await ScriptedCluster.StartAsync(shell, "redis", "7.0", shards: 1, replicas: 0);
+
+        // The first probe writes the volume's reserve under a timeout, of which BusyBox leaves one process.
+        await cluster[0, 0].RunAsync(ConfigMaps.ProbeScript, "liveness");
         var before = await cluster[0, 0].CountChildrenAsync();
         for (var time = 0; time < 3; time++)
         {
