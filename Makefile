@@ -66,10 +66,10 @@ test: ## also real servers, an S3 store and the simulation; needs Linux, but no 
 
 test-cluster: ## the pods' scripts, and every feature on a Kubernetes; needs root
 	@$(MAKE) -j2 root-servers Operator.sln.built
-	@env -u KUBECONFIG $(MAKE) -j2 -k suite-features suite-reconciles ONE_IN=$(or $(ONE_IN),3)
+	@env -u KUBECONFIG $(MAKE) -j2 -k suite-features suite-reconciles
 
 test-all: ## every promise once, in some hours
-	@env -u KUBECONFIG $(MAKE) -k lint docs demo ONCE=1 test test-cluster ONE_IN=1 \
+	@env -u KUBECONFIG $(MAKE) -k lint docs demo ONCE=1 test test-cluster \
 		$(addprefix suite-,$(ALL_SUITES)) mutants
 	@$(MAKE) simulate SEEDS=60
 

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Runs a command with only the processor time that nobody else wants, and ends it when this script's parent ends.
-# usage: idly.sh COMMAND...
+# usage: [NICENESS=19] idly.sh COMMAND...
 set -eu
 
 # Linux shares the processors among sessions and control groups first, so a low priority needs a session of its own.
@@ -8,5 +8,5 @@ if [ "${1:-}" != --in-session ]; then
     exec setsid --wait setpriv --pdeathsig TERM "$0" --in-session "$@"
 fi
 shift
-{ echo 19 > /proc/self/autogroup; } 2> /dev/null || true
+{ echo "${NICENESS:-19}" > /proc/self/autogroup; } 2> /dev/null || true
 exec chrt --idle 0 "$@"

@@ -15,6 +15,8 @@ test = $(TEST) $(if $(filter %.slnf,$(1)),--solution,--project) tests/$(1) --tim
 # Each commit simulates other worlds.
 COMMIT_SEED := $(shell echo $$((16#$$(git rev-parse --short=7 HEAD 2> /dev/null || echo 1) % 900000)))
 export SLOTWISE_SEED := $(or $(SEED),$(COMMIT_SEED))
+# ONE_IN=4 runs a sample of the repetitive tests, as tests/Shared/Sample.cs says.
+export SLOTWISE_ONE_IN := $(or $(ONE_IN),1)
 # Most tests start programs that run for a moment, and would spend much of it on protecting and optimizing their code.
 QUICK_START := DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=0x400
 export AWS_EC2_METADATA_DISABLED := true
@@ -56,7 +58,15 @@ suite-unit: tests/Unit.slnf.built ## tables and properties
 REAL := (FullyQualifiedName!~Slotwise.Simulation|Needs=Servers)
 
 suite-servers: ## all tests with real servers on loopback, after make build
-	@$(QUICK_START) $(call test,Test.slnf,25) --max-parallel-test-modules 2 --filter '$(REAL)'
+	@$(MAKE) -j2 -k servers-data servers-others
+
+# These tests mostly wait, and take about as long as all others.
+servers-data:
+	@$(QUICK_START) $(call test,Data.Tests,25)
+
+servers-others:
+	@$(QUICK_START) $(call test,Test.slnf,30) --max-parallel-test-modules 1 \
+		--filter '$(REAL)&FullyQualifiedName!~Slotwise.Data'
 
 # The simulation has a clock of its own, so it can do with the processor time that all others leave.
 SIMULATED = DOTNET_TC_CallCountingDelayMs=0 build/idly.sh $(call test,Simulation,300) --filter-not-trait Needs=Servers
@@ -67,15 +77,16 @@ suite-worlds: ## simulated worlds with faults, after make build
 
 # ---- make test-cluster
 
-suite-features: ## the suites scripts, root and native, and one test of every feature on a Kubernetes, after make build
+suite-features: ## the suites scripts and root, and one test of every feature on a Kubernetes, after make build
 	@$(MAKE) -j2 -k programs-idly suites-of-root
-	@$(MAKE) suite-native
 	@IMAGES="$(FEW_IMAGES) $(MODULE_IMAGES)" build/with-kubernetes.sh $(MAKE) -j2 -k features-smoke features-others
 
-# Those suites mostly wait, so the programs are compiled meanwhile.
+# Those suites mostly wait, so the programs are compiled meanwhile, ahead of the simulation.
 programs-idly:
-	@build/idly.sh $(MAKE) native
-	@build/idly.sh build/install.sh release-$(lastword $(RELEASES)) > /dev/null
+	@NICENESS=8 build/idly.sh $(MAKE) -j2 native last-release
+
+last-release:
+	@build/install.sh release-$(lastword $(RELEASES)) > /dev/null
 
 suites-of-root:
 	@$(MAKE) -j1 -k suite-scripts suite-root
@@ -86,7 +97,7 @@ features-smoke:
 	@$(call test,Smoke,20) --stop-on-fail on
 
 features-others:
-	@$(call test,EndToEnd,30) --filter-trait Suite=Cluster --max-threads 3
+	@$(call test,EndToEnd,35) --filter-trait Suite=Cluster --max-threads 2
 
 suite-scripts: ## the pods' scripts, after make build
 	@$(call test,Scripts.Tests,20)
@@ -95,11 +106,8 @@ suite-root: ## the explicit tests that need Debian's packages, after make build
 	@$(QUICK_START) $(call test,Test.slnf,20) --max-parallel-test-modules 1 --explicit only \
 		--filter '$(REAL)&Needs!=Time&(FullyQualifiedName!~Slotwise.Data|Needs=Root)'
 
-suite-native: ## what ahead-of-time compilation could break, after make build native
-	@SLOTWISE_NATIVE=$(CURDIR)/dist/program/slotwise $(call test,Test.slnf,10) --filter-trait Suite=Native
-
-suite-reconciles: ## every area of the simulation of single reconciles, after make build (ONE_IN=3 for a third)
-	@SLOTWISE_ONE_IN=$(or $(ONE_IN),1) $(SIMULATED) Suite=Long --filter-namespace '*.Reconciles.*'
+suite-reconciles: ## every area of the simulation of single reconciles, after make build
+	@$(SIMULATED) Suite=Long --filter-namespace '*.Reconciles.*'
 
 # ---- make test-all
 

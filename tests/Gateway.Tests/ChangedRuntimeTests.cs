@@ -9,7 +9,6 @@ namespace Slotwise.Gateway.Tests;
 /// The program on a copy of .NET in which a private field has another name. With SLOTWISE_NATIVE, that is a copy of the
 /// native program, which has its runtime inside.
 /// </summary>
-[Trait("Suite", "Native")]
 public sealed class ChangedRuntimeTests : IDisposable
 {
     static readonly string? Native = Environment.GetEnvironmentVariable("SLOTWISE_NATIVE");

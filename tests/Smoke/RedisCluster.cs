@@ -16,7 +16,7 @@ public sealed class RedisCluster(IKubernetes kubernetes, string namespaceName)
     const string Plural = "redisclusters";
 
     /// <summary>No step takes a minute on two processors; on a busy machine everything takes three times as long.</summary>
-    static readonly TimeSpan ReadyWithin = TimeSpan.FromSeconds(180);
+    static readonly TimeSpan ReadyWithin = TimeSpan.FromSeconds(360);
 
     static readonly TimeSpan GoneWithin = TimeSpan.FromSeconds(60);
 

@@ -22,6 +22,7 @@ public static class OldPods
     public static bool CannotKillForks(ClusterView view, PodObservation pod) =>
         Lacks(view, pod.Pod.Metadata, ConfigMaps.StartScript, PodScripts.KillForkMarker);
 
+    /// <summary>Old pods record no format, so their scripts are recognized by a word that later ones have.</summary>
     static bool Lacks(ClusterView view, V1ObjectMeta? made, string script, string text) =>
         IsOld(made)
         && ScriptState.Of(view).Stored.Any(set => set.Number == PodTemplates.ScriptSetOf(made)

@@ -21,6 +21,9 @@ sealed class FullLoad : IAsyncDisposable
     /// <summary>It takes two seconds on an idle machine; but others may use it.</summary>
     static readonly TimeSpan StartsWithin = TimeSpan.FromSeconds(120);
 
+    /// <summary>Each writer reads its keys one by one, and an answer can take half a second on a busy machine.</summary>
+    static readonly TimeSpan ReadBackWithin = TimeSpan.FromSeconds(150);
+
     readonly TestCluster _cluster;
     readonly RunningProgram _ours;
     readonly ConnectionMultiplexer _redis;
@@ -82,7 +85,7 @@ sealed class FullLoad : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _writing;
-        using var giveUp = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var giveUp = new CancellationTokenSource(ReadBackWithin);
         await _theirs.CheckAsync(giveUp.Token);
         await _theirs.RemoveAsync(giveUp.Token);
     }

@@ -93,7 +93,6 @@ public sealed class FailedUpdateTests(KubernetesFixture kubernetes) : EndToEndTe
     }
 
     [Fact]
-    [Trait("Suite", "Cluster")]
     public async Task A_master_that_is_deleted_beside_a_canary_without_a_volume_keeps_its_keys_in_memory()
     {
         var ns = await CreateNamespaceAsync("no-volume");

@@ -3,7 +3,6 @@ using Slotwise.EndToEnd.Clusters;
 namespace Slotwise.EndToEnd.Platform;
 
 /// <summary>How pods and their containers end: a replica takes over without votes only where a master's end is proven by it (law 4).</summary>
-[Trait("Suite", "Cluster")]
 public sealed class EndingTests(KubernetesFixture kubernetes) : PlatformTest(kubernetes)
 {
     /// <summary>Its grace and a minute after its pod is gone a process counts as ended, if its host reported all the time.</summary>

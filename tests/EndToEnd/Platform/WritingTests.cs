@@ -3,7 +3,6 @@ using Slotwise.EndToEnd.Clusters;
 namespace Slotwise.EndToEnd.Platform;
 
 /// <summary>What keeps the operator's own writes from doing harm.</summary>
-[Trait("Suite", "Cluster")]
 public sealed class WritingTests(KubernetesFixture kubernetes) : PlatformTest(kubernetes)
 {
     [Fact]

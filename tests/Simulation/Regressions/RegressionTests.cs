@@ -1,11 +1,16 @@
 using Slotwise.Simulation.Runs;
+using Slotwise.Testing;
 
 namespace Slotwise.Simulation.Regressions;
 
 /// <summary>Scenarios that broke a law once. The first lines of each file say what was wrong.</summary>
 public sealed class RegressionTests
 {
-    public static TheoryData<string> Cases() => [.. Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "Regressions"), "*.txt").Select(Path.GetFileNameWithoutExtension).OfType<string>().Order(StringComparer.Ordinal)];
+    public static TheoryData<string> Cases() =>
+    [
+        .. from file in Sample.Of([.. Directory.GetFiles($"{AppContext.BaseDirectory}/Regressions", "*.txt").Order()])
+           select Path.GetFileNameWithoutExtension(file),
+    ];
 
     [Theory]
     [MemberData(nameof(Cases))]

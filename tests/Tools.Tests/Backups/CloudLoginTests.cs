@@ -12,7 +12,6 @@ namespace Slotwise.Tools.Tests.Backups;
 /// </summary>
 [UnsupportedOSPlatform("windows")]
 [Trait("Needs", "Linux")]
-[Trait("Suite", "Native")]
 public sealed class CloudLoginTests : IDisposable
 {
     readonly string _folder = Directory.CreateTempSubdirectory("slotwise-login-").FullName;

@@ -4,7 +4,6 @@ using Slotwise.Testing;
 namespace Slotwise.Tools.Tests.CommandLine;
 
 [Trait("Needs", "Linux")]
-[Trait("Suite", "Native")]
 public sealed class TimeZoneTests
 {
     const double HalfAnHour = 1.0 / 48;

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Slotwise.Kubernetes.Json;
+using Slotwise.Testing;
 using static Slotwise.Tools.Tests.Login.LoginCase;
 
 namespace Slotwise.Tools.Tests.Login;
@@ -13,7 +14,7 @@ public sealed class ProviderLoginTests
 {
     const int DrawsPerProvider = 2;
 
-    static readonly int FirstSeed = int.Parse(Environment.GetEnvironmentVariable("SLOTWISE_SEED") ?? "1", null);
+    static readonly int FirstSeed = Sample.Seed;
 
     static readonly Dictionary<string, Func<LoginCase, string, Random, Entry>> Providers = new()
     {

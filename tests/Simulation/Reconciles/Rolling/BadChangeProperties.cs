@@ -7,6 +7,7 @@ using Slotwise.Reconcilers.Objects;
 using Slotwise.Simulation.Kubernetes.Control;
 using Slotwise.Simulation.Redis.Server;
 using Slotwise.Simulation.World;
+using Slotwise.Testing;
 
 namespace Slotwise.Simulation.Reconciles.Rolling;
 
@@ -16,7 +17,7 @@ namespace Slotwise.Simulation.Reconciles.Rolling;
 /// </summary>
 public sealed class BadChangeProperties
 {
-    static readonly int Seed = (int)ulong.Parse(Environment.GetEnvironmentVariable("SLOTWISE_SEED") ?? "1", null);
+    static readonly int Seed = Sample.Seed;
 
     public static TheoryData<string> Changes => [.. BadChanges.All.Select(change => $"{change}")];
 

@@ -3,6 +3,7 @@ using Slotwise.Reconcilers.Objects;
 using Slotwise.Simulation.Reconciles.Capacity;
 using Slotwise.Simulation.Reconciles.Rolling;
 using Slotwise.Simulation.Redis.Server;
+using Slotwise.Testing;
 
 namespace Slotwise.Simulation.Reconciles.Scaling;
 
@@ -14,7 +15,7 @@ public sealed class TwoChangesTests
     /// <summary>The 200 keys take 500 MiB: they fit four shards of 256Mi or two of 768Mi, but not two of 256Mi.</summary>
     const int KeySize = 5 << 19;
 
-    static readonly int FirstSeed = int.Parse(Environment.GetEnvironmentVariable("SLOTWISE_SEED") ?? "1", null);
+    static readonly int FirstSeed = Sample.Seed;
 
     static readonly (string Name, Func<RedisClusterSpec, RedisClusterSpec> Apply)[][] Fields =
     [

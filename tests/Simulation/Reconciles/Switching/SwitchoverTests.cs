@@ -1,4 +1,5 @@
 using Slotwise.Data.Following.Switching;
+using Slotwise.Testing;
 
 namespace Slotwise.Simulation.Reconciles.Switching;
 
@@ -6,7 +7,7 @@ namespace Slotwise.Simulation.Reconciles.Switching;
 public sealed class SwitchoverTests
 {
     /// <summary>make test takes it from the commit.</summary>
-    static readonly int Seed = int.Parse(Environment.GetEnvironmentVariable("SLOTWISE_SEED") ?? "1", null);
+    static readonly int Seed = Sample.Seed;
 
     /// <summary>Some stages are reached only after a first blow, or with a source that stays open.</summary>
     static readonly Course[] Courses =

@@ -1,4 +1,5 @@
 using Slotwise.Simulation.Mutants;
+using Slotwise.Testing;
 
 namespace Slotwise.Simulation.Runs.Tests;
 
@@ -7,7 +8,7 @@ public sealed class FullAndBusyTests
 {
     const string Restart = """patch-resource {"metadata":{"annotations":{"slotwise.dev/restart":"now"}}}""";
 
-    static readonly ulong Offset = ulong.Parse(Environment.GetEnvironmentVariable("SLOTWISE_SEED") ?? "1", null);
+    static readonly ulong Offset = (ulong)Sample.Seed;
 
     [Theory]
     [InlineData(0, 2)]

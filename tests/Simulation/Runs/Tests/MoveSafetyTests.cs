@@ -1,11 +1,12 @@
 using Slotwise.Simulation.Mutants;
+using Slotwise.Testing;
 
 namespace Slotwise.Simulation.Runs.Tests;
 
 /// <summary>Laws 22 and 27 in worlds that scale with a large key, or while the target's replicas lag.</summary>
 public sealed class MoveSafetyTests
 {
-    static readonly ulong Offset = ulong.Parse(Environment.GetEnvironmentVariable("SLOTWISE_SEED") ?? "1", null);
+    static readonly ulong Offset = (ulong)Sample.Seed;
 
     [Theory]
     [InlineData(0, 3)]

@@ -1,25 +1,26 @@
 using Slotwise.Simulation.Features;
+using Slotwise.Testing;
 
 namespace Slotwise.Simulation.Runs.Tests;
 
 public sealed class SurveyTests
 {
     /// <summary>make test takes it from the commit, so that each commit runs other worlds.</summary>
-    static readonly ulong Offset = ulong.Parse(Environment.GetEnvironmentVariable("SLOTWISE_SEED") ?? "1", null);
+    static readonly ulong Offset = (ulong)Sample.Seed;
 
     /// <summary>As many as fit into the time of a test run; `make simulate` runs more, and crashes at every write.</summary>
     [Theory]
-    [InlineData(0UL, 20)]
+    [InlineData(0UL, 8)]
     [InlineData(TlsWalk.FirstSeed, 2)]
-    [InlineData(ExposureWalk.FirstSeed, 4)]
-    [InlineData(AddressWalk.FirstSeed + 60, 4)]
+    [InlineData(ExposureWalk.FirstSeed, 2)]
+    [InlineData(AddressWalk.FirstSeed + 60, 2)]
     [InlineData(FeatureWalk.FirstSeed, FeatureWalk.Round)]
     [InlineData(FeatureWalk.FirstSeed + 80, 4 * FeatureWalk.Round, Traits = ["Suite", "Long"])]
     [InlineData(CloudWalk.FirstSeed, 14, Traits = ["Suite", "Long"])]
-    [InlineData(20UL, 40, Traits = ["Suite", "Long"])]
+    [InlineData(8UL, 52, Traits = ["Suite", "Long"])]
     [InlineData(TlsWalk.FirstSeed + 2, 3, Traits = ["Suite", "Long"])]
-    [InlineData(ExposureWalk.FirstSeed + 4, 11, Traits = ["Suite", "Long"])]
-    [InlineData(AddressWalk.FirstSeed + 64, 11, Traits = ["Suite", "Long"])]
+    [InlineData(ExposureWalk.FirstSeed + 2, 13, Traits = ["Suite", "Long"])]
+    [InlineData(AddressWalk.FirstSeed + 62, 13, Traits = ["Suite", "Long"])]
     [InlineData(FenceWalk.FirstSeed, 20, Traits = ["Suite", "Long"])]
     public void No_law_is_broken(ulong first, int seeds)
     {
