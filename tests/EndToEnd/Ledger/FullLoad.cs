@@ -26,18 +26,20 @@ sealed class FullLoad : IAsyncDisposable
 
     readonly TestCluster _cluster;
     readonly RunningProgram _ours;
-    readonly ConnectionMultiplexer _redis;
+    readonly StackExchangeClient _client;
     readonly Slotwise.Tools.Load.Ledger _theirs;
     readonly CancellationTokenSource _stop = new();
     readonly Task _writing;
+    ConnectionMultiplexer _redis;
 
     FullLoad(TestCluster cluster, RunningProgram ours, ConnectionMultiplexer redis)
     {
         _cluster = cluster;
         _ours = ours;
         _redis = redis;
+        _client = new StackExchangeClient(redis);
         var options = new LedgerOptions { Prefix = "stackexchange", Keys = TheirKeys, Writers = TheirWriters, Rate = TheirRate };
-        _theirs = new Slotwise.Tools.Load.Ledger(new StackExchangeClient(redis), options, TimeProvider.System);
+        _theirs = new Slotwise.Tools.Load.Ledger(_client, options, TimeProvider.System);
         _writing = _theirs.WriteAsync(_stop.Token);
     }
 
@@ -49,8 +51,6 @@ sealed class FullLoad : IAsyncDisposable
     public static async Task<FullLoad> StartAsync(TestCluster cluster, int keys = 10_000, int rate = 1000, params string[] more)
     {
         var before = await cluster.CountKeysAsync();
-        var settings = await StackExchangeSettings.ForAsync(cluster);
-        (settings.AbortOnConnectFail, settings.ConnectTimeout, settings.ConnectRetry) = (false, 2000, 5);
         if (cluster.Password is { } password)
         {
             var file = Path.Combine(cluster.Kubernetes.Directory, $"{cluster.Namespace}-password");
@@ -58,7 +58,7 @@ sealed class FullLoad : IAsyncDisposable
             more = [.. more, "--password-file", file];
         }
 
-        var redis = await ConnectionMultiplexer.ConnectAsync(settings);
+        var redis = await ConnectAsync(cluster);
         var ours = cluster.Kubernetes.StartSlotwise([
             "load", cluster.Name, "--namespace", cluster.Namespace, "--json", "--keys", Text(keys), "--rate", Text(rate), .. more]);
 
@@ -71,23 +71,23 @@ sealed class FullLoad : IAsyncDisposable
     public async Task<LoadReports> StopAsync()
     {
         var ending = _ours.EndAsync();
-        if (!_stop.IsCancellationRequested)
-        {
-            await StopStackExchangeAsync();
-        }
+        await _stop.CancelAsync();
+        await _writing;
+        using var giveUp = new CancellationTokenSource(ReadBackWithin);
+        await _theirs.CheckAsync(giveUp.Token);
+        await _theirs.RemoveAsync(giveUp.Token);
 
         var exitCode = await ending;
         var reports = new LoadReports(exitCode, LoadJson.Read(string.Join('\n', _ours.Output)), _theirs.Report, _ours.Tail);
         return reports.Ours.IsClean && reports.Theirs.IsClean ? reports : reports with { Events = await _cluster.EventsAsync() };
     }
 
-    public async Task StopStackExchangeAsync()
+    /// <summary>Has StackExchange.Redis begin anew, as after a restart of its application. Its ledger stays.</summary>
+    public async Task RestartStackExchangeAsync()
     {
-        await _stop.CancelAsync();
-        await _writing;
-        using var giveUp = new CancellationTokenSource(ReadBackWithin);
-        await _theirs.CheckAsync(giveUp.Token);
-        await _theirs.RemoveAsync(giveUp.Token);
+        await using var old = _redis;
+        _redis = await ConnectAsync(_cluster);
+        _client.Use(_redis);
     }
 
     public async ValueTask DisposeAsync()
@@ -98,6 +98,13 @@ sealed class FullLoad : IAsyncDisposable
         await _redis.CloseAsync();
         _redis.Dispose();
         _stop.Dispose();
+    }
+
+    static async Task<ConnectionMultiplexer> ConnectAsync(TestCluster cluster)
+    {
+        var settings = await StackExchangeSettings.ForAsync(cluster);
+        (settings.AbortOnConnectFail, settings.ConnectTimeout, settings.ConnectRetry) = (false, 2000, 5);
+        return await ConnectionMultiplexer.ConnectAsync(settings);
     }
 
     static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);

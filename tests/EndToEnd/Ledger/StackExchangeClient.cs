@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Slotwise.Applications;
 using Slotwise.Redis;
 using Slotwise.Tools.Load;
@@ -13,10 +14,13 @@ sealed class StackExchangeClient : ILedgerClient
     /// <summary>The library does not say which server it was.</summary>
     static readonly RedisEndpoint Somewhere = new("cluster", 6379);
 
-    readonly IDatabaseAsync _database;
+    volatile IDatabaseAsync _database;
     long _redirects;
 
-    public StackExchangeClient(ConnectionMultiplexer redis)
+    public StackExchangeClient(ConnectionMultiplexer redis) => Use(redis);
+
+    [MemberNotNull(nameof(_database))]
+    public void Use(ConnectionMultiplexer redis)
     {
         _database = redis.GetDatabase().WithRetry(new Patience());
         redis.HashSlotMoved += (_, _) => Interlocked.Increment(ref _redirects);
@@ -37,6 +41,10 @@ sealed class StackExchangeClient : ILedgerClient
         catch (Theirs.RedisConnectionException failure)
         {
             throw new Redis.RedisConnectionException(Somewhere, failure.Message, failure) { MayHaveExecuted = !Patience.WasNotCarriedOut(new FaultContext(failure)) };
+        }
+        catch (ObjectDisposedException closed)
+        {
+            throw new Redis.RedisConnectionException(Somewhere, closed.Message, closed) { MayHaveExecuted = true };
         }
         catch (TimeoutException late)
         {

@@ -62,13 +62,7 @@ public sealed class MigrationTests(KubernetesFixture kubernetes) : ReleaseTest(k
         await single.WriteKeysAsync(100);
         var process = await single.ProcessesAsync();
         await using var load = await FullLoad.StartAsync(orders, keys: 2000, rate: 200);
-        var needsRestart =
-            !orders.IsSecured && (await orders.AskAllAsync("CLUSTER", "NODES")).Any(nodes => nodes.Contains(".svc"));
-        if (needsRestart)
-        {
-            // Where servers announce hostnames, that library loses replaced pods unless it has a user of its own.
-            await load.StopStackExchangeAsync();
-        }
+        var hadHostnames = (await orders.AskAllAsync("CLUSTER", "NODES")).Any(nodes => nodes.Contains(".svc"));
 
         await release.UpgradeAsync();
 
@@ -78,24 +72,17 @@ public sealed class MigrationTests(KubernetesFixture kubernetes) : ReleaseTest(k
         await single.ChangeAsync("\"replicasPerShard\": 1");
         await WaitUntilMigratedAsync(orders, shards, 1);
         await WaitUntilMigratedAsync(single, 1, 1);
+        if (hadHostnames && !orders.IsSecured)
+        {
+            // The changelog's step for this library is needed only once: it follows the next rolling update.
+            await load.RestartStackExchangeAsync();
+            var restart = await orders.Kubernetes.SlotwiseAsync(
+                MigratedWithin, "restart", orders.Name, "--namespace", orders.Namespace);
+            Assert.True(restart.ExitCode == 0, $"{restart}");
+        }
 
         (await load.StopAsync()).AssertNothingWasNoticedByWhoFollows();
         await keys.AssertThereAsync();
         Assert.Equal(100, await single.CountKeysAsync());
-        if (needsRestart)
-        {
-            await AssertRestartedApplicationFollowsAsync(orders, shards);
-        }
-    }
-
-    /// <summary>StackExchange.Redis needs the changelog's restart only once, and follows later updates.</summary>
-    static async Task AssertRestartedApplicationFollowsAsync(TestCluster cluster, int shards)
-    {
-        await using var load = await FullLoad.StartAsync(cluster, keys: 500, rate: 100);
-        var restart = await cluster.Kubernetes.SlotwiseAsync(
-            MigratedWithin, "restart", cluster.Name, "--namespace", cluster.Namespace);
-        Assert.True(restart.ExitCode == 0, $"{restart}");
-        await cluster.WaitUntilShapedAsync(shards, 1, MigratedWithin);
-        (await load.StopAsync()).AssertNothingWasNoticedByWhoFollows();
     }
 }
